@@ -18,6 +18,8 @@ Gem::Specification.new do |spec|
 
   unless ENV["ETCD_CLIENT_SYSTEM"] == "1"
     spec.extensions = ["packaging/ruby/extconf.rb"]
+    # First, so that its location.rb wins, and the gem loads no library but its own.
+    spec.require_paths = ["packaging/ruby/lib", "bindings/ruby/lib"]
     # What the extension needs in a gem from `gem build`. cargo reads the whole workspace, tests included.
     sources = %w[Cargo.* build.rs Makefile benches/targets.mk scripts/require-cargo
                  {src,include,packaging,scripts/generate,docs/man,examples-c}/**/* cli/{,ctl/,migrate/}*.[ch] cli/completions/*

@@ -1,7 +1,7 @@
 require "fileutils"
 require "tmpdir"
 
-# Puts the library, etcdc and their documents where EtcdClient::Library looks for them.
+# Puts the library, etcdc and their documents into the gem, and tells EtcdClient::Library where they are.
 module NativeFiles
   PATTERNS = %w[
     lib/libetcd_client.{so.0,0.dylib}
@@ -10,6 +10,7 @@ module NativeFiles
     share/{bash-completion,fish,zsh}/*/*etcdc*
     share/doc/libetcd_client/{*LICEN[CS]E*,sbom.cdx.json}
   ].freeze
+  LOCATION = "EtcdClient::Library::ROOT = __dir__\n".freeze
 
   # Copies them from an unpacked release to `lib`, a folder of the gem's load path.
   def self.copy(tree, lib)
@@ -18,6 +19,7 @@ module NativeFiles
       FileUtils.mkdir_p(File.dirname(destination))
       FileUtils.cp(File.join(tree, file), destination)
     end
+    File.write(File.join(lib, "etcd_client/native/location.rb"), LOCATION)
   end
 
   # The same from ETCD_CLIENT_PREBUILT, or from a build by cargo.

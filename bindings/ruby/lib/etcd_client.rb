@@ -56,7 +56,6 @@ require_relative "etcd_client/auth"
 require_relative "etcd_client/maintenance"
 require_relative "etcd_client/settings"
 require_relative "etcd_client/config"
-require_relative "etcd_client/environment"
 require_relative "etcd_client/client"
 
 module EtcdClient

@@ -73,12 +73,11 @@ class AdviceTest < V3Test
     assert_advice("[:version, :create_revision, :mod_revision, :value, :lease]") { kv.transaction { |txn| txn.if("a", :key, :==, 1) } }
   end
 
-  def test_a_refused_value_of_the_keys_api_or_a_setting_has_its_reason
+  def test_a_refused_value_of_the_keys_api_has_its_reason
     assert_advice("ttl: has to be more than 0") { v3.keys.set(key, "1", ttl: 0) }
     assert_advice("ttl: has to be more than 0") { v3.keys.create_in_order(key, "1", ttl: -1) }
     assert_advice("prev_value: must not be empty") { v3.keys.set(key, "1", prev_value: "") }
     assert_advice("prev_value: must not be empty") { v3.keys.delete(key, prev_value: "") }
     assert_advice("idle_timeout: must not be negative") { v3.keys.watch(key, idle_timeout: -1) }
-    EtcdClient::Config::RULES.each { |name, rule| assert_advice("#{name}: #{rule}") { client(name => -1) } }
   end
 end

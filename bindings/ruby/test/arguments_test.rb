@@ -1,4 +1,3 @@
-require "pathname"
 require_relative "cluster"
 
 class ArgumentsTest < ClusterTest
@@ -6,6 +5,9 @@ class ArgumentsTest < ClusterTest
   NO_SECONDS = [18_446_744_073_709_552, 1e16, 3e16, -1e16, 10**400, Float::INFINITY, -Float::INFINITY, Float::NAN].freeze
   NO_NUMBER = ["2", [2], true, :two].freeze
   NO_STRING = [nil, 5, :text, { a: 1 }, ["/a"]].freeze
+  NO_FLAG = [
+    "disabled", :flase, 2, " ", " false", "true\r", '"true"', "true,", "true # why", "\uFEFFtrue", "\xFF", "no".encode(Encoding::UTF_16LE)
+  ].freeze
 
   def assert_refused(kind, name, &call)
     error = assert_raises(kind, &call)
@@ -38,8 +40,6 @@ class ArgumentsTest < ClusterTest
         assert_refused(kind, "timeout") { client.set(key, "1", timeout: seconds) }
         assert_refused(kind, "timeout") { client.watch(key).next(timeout: seconds) }
         assert_refused(kind, "timeout") { EtcdClient::Context.new(timeout: seconds) }
-        assert_refused(kind, "request_timeout") { client(ENDPOINTS, request_timeout: seconds) }
-        assert_refused(kind, "connect_timeout") { client(ENDPOINTS, connect_timeout: seconds) }
       end
     end
     assert_raises(EtcdClient::KeyNotFound) { client.get(key) }
@@ -70,7 +70,7 @@ class ArgumentsTest < ClusterTest
       assert_refused(EtcdClient::InvalidArgument, name) { client.set(key, "new", name => nothing) }
       assert_refused(EtcdClient::InvalidArgument, name) { client.delete(key, name => nothing) }
     end
-    assert_refused(TypeError, "prev_exist") { client.set(key, "new", prev_exist: nil) }
+    [nil, 2, "", " true"].each { |other| assert_refused(TypeError, "prev_exist") { client.set(key, "new", prev_exist: other) } }
     assert_refused(EtcdClient::InvalidArgument, "prev_value") { client.keep_alive(key, ttl: 600, prev_value: "", timeout: 1) }
     assert_refused(TypeError, "range_end") { EtcdClient::Transaction.new.if(key, :version, :==, 0, range_end: nil) }
     assert_equal "old", client.get(key).node.value
@@ -80,7 +80,7 @@ class ArgumentsTest < ClusterTest
     kv = client(namespace: key).kv
     kv.put("a/1", "kept")
     client.set("#{key}/a", "kept")
-    { EtcdClient::InvalidArgument => ["disabled", :flase, 2], TypeError => [[], 0.0, Object.new] }.each do |kind, flags|
+    { EtcdClient::InvalidArgument => NO_FLAG, TypeError => [[], 0.0, Object.new] }.each do |kind, flags|
       flags.each do |flag|
         assert_refused(kind, "prefix") { kv.delete("a/", prefix: flag) }
         assert_refused(kind, "recursive") { client.delete(key, recursive: flag) }
@@ -88,6 +88,16 @@ class ArgumentsTest < ClusterTest
       end
     end
     assert_equal %w[kept kept], [kv["a/1"], client.get("#{key}/a").node.value]
+  end
+
+  def test_the_words_for_true_and_false_are_flags
+    kv = client(namespace: key).kv
+    kv.put("a/1", "kept")
+    ["false", "0", "No", "OFF", "", 0, :no].each do |word|
+      %i[prefix from_key].each { |flag| kv.delete("a/", flag => word) }
+      assert_predicate kv.transaction { |txn| txn.if("a/", :version, :==, 0, prefix: word) }, :succeeded?
+    end
+    ["true", "Yes", 1, :on].each { |word| assert_equal "kept", kv.get("a/", prefix: word).value }
   end
 
   def test_what_is_no_string_is_no_key
@@ -99,32 +109,11 @@ class ArgumentsTest < ClusterTest
       assert_refused(TypeError, "key") { client.watch(other) }
       assert_refused(TypeError, "directory") { client.create_in_order(other, "1") }
     end
+    assert_refused(TypeError, "endpoint") { client.healthy?(5) }
   end
 
   # With a condition that does not hold: a test that fails must not delete all that others have.
   def test_what_is_no_string_is_no_key_to_delete
     NO_STRING.each { |other| assert_refused(TypeError, "key") { client.delete(other, recursive: true, prev_index: 1) } }
-  end
-
-  def test_a_setting_of_another_type_is_named
-    assert_refused(TypeError, "username") { client(ENDPOINTS, username: 0.5) }
-    assert_refused(TypeError, "password") { client(ENDPOINTS, username: "root", password: nil) }
-    assert_refused(TypeError, "server_name") { client(ENDPOINTS, server_name: 0.5) }
-    assert_refused(TypeError, "ca_file") { client(ENDPOINTS, ca_file: 5) }
-    assert_refused(TypeError, "cert_file") { client(ENDPOINTS, cert_file: 5) }
-    assert_refused(TypeError, "cert_file") { client(ENDPOINTS, key_file: "/no/key.pem") }
-    assert_refused(TypeError, "prev_exist") { client.set(key, "1", prev_exist: 2) }
-    assert_refused(TypeError, "endpoint") { client.healthy?(5) }
-  end
-
-  def test_a_file_may_be_a_pathname
-    error = assert_raises(EtcdClient::Error) { client(ENDPOINTS, ca_file: Pathname("/not/there.pem")) }
-    assert_includes error.message, "/not/there.pem"
-  end
-
-  def test_no_endpoints_are_not_the_local_ones
-    [[], [[]], [[], []]].each { |nothing| assert_refused(EtcdClient::InvalidArgument, "endpoints") { client(nothing) } }
-    [nil, 5, [nil], :local].each { |other| assert_refused(TypeError, "endpoint") { client(other) } }
-    assert_equal ["http://127.0.0.1:2379"], EtcdClient::Client.open(&:endpoints)
   end
 end

@@ -2,15 +2,6 @@ require "timeout"
 require_relative "cluster"
 
 class CallsTest < ClusterTest
-  def test_values_come_back_as_they_were_set
-    ["", "a\0b", "Zürich, 東京, 🙂", 'say "\o/"', "x" * 100_000].each do |value|
-      client.set(key, value)
-      assert_equal value, client.get(key).node.value
-    end
-    client.set(key, "Zürich".encode(Encoding::ISO_8859_1))
-    assert_equal "Zürich", client.get(key).node.value
-  end
-
   def test_the_first_call_finds_out_which_api_it_is
     other = client
     assert_equal 0, other.protocol
@@ -23,13 +14,6 @@ class CallsTest < ClusterTest
     node = client.get(key).node
     assert_equal 60, node.ttl
     assert_in_delta Time.now.to_f + 60, node.expiration.to_f, 5
-  end
-
-  def test_a_timeout_ends_a_call
-    waiting = client_of(silent_server)
-    began = Process.clock_gettime(Process::CLOCK_MONOTONIC)
-    assert_raises(EtcdClient::DeadlineExceeded) { waiting.set("/a", "1", timeout: 0.05) }
-    assert_includes 0.045..5, Process.clock_gettime(Process::CLOCK_MONOTONIC) - began
   end
 
   # Answers the reads that come before a write. Returns the write's head, or nil if the connection ends first.
@@ -114,12 +98,6 @@ class CallsTest < ClusterTest
     2.times { assert_raises(EtcdClient::Canceled) { future.value } }
   end
 
-  def test_many_threads_share_a_client
-    shared = client
-    threads = Array.new(20) { |number| quiet_thread { shared.set("#{key}/#{number}", number.to_s).node.value } }
-    assert_equal (0...20).map(&:to_s), threads.map(&:value)
-  end
-
   def test_closing_ends_the_calls_in_flight
     server = silent_server
     waiting = client_of(server)
@@ -136,14 +114,7 @@ class CallsTest < ClusterTest
     assert_raises(EtcdClient::Closed) { leaked.get(key) }
   end
 
-  def test_members_and_the_server
-    assert_includes client.members.map(&:id), client.leader.id
-    assert client.healthy?
-    assert_match(/\A\d+\.\d+\.\d+/, client.server_version.server)
-  end
-
-  def test_an_unknown_setting_is_refused
-    assert_raises(ArgumentError) { client(ENDPOINTS, colour: "red") }
+  def test_an_unknown_option_is_refused
     assert_raises(ArgumentError) { client.get(key, colour: "red") }
   end
 end

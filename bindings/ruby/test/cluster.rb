@@ -69,6 +69,15 @@ class V3Test < ClusterTest
     pass
   end
 
+  # The head of the first request of a client with these settings. The block gets the client beforehand.
+  def request_over_v2(**settings)
+    server = silent_server
+    over_v2 = client("http://127.0.0.1:#{server.addr[1]}", protocol: "v2", **settings)
+    yield over_v2 if block_given?
+    future = over_v2.get_async("/a")
+    patiently { accept_from(server).gets("\r\n\r\n") }.tap { future.cancel }
+  end
+
   # A thread that has begun to wait, or has ended.
   def waiting_thread(&block)
     quiet_thread(&block).tap { |thread| eventually { thread.stop? } }

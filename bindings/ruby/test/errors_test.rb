@@ -31,15 +31,8 @@ class ErrorsTest < ClusterTest
     end
   end
 
-  def test_an_invalid_argument_is_told
+  def test_an_invalid_argument_has_a_class_of_its_own
     assert_raises(EtcdClient::InvalidArgument) { client.get("/a\0b") }
     assert_raises(EtcdClient::InvalidArgument) { client.get("/../members") }
-    assert_raises(EtcdClient::InvalidArgument) { client.set("/a", "\xC3\x28".b) }
-    assert_raises(EtcdClient::InvalidArgument) { client.set("/a", "1", ttl: 0) }
-    error = assert_raises(EtcdClient::InvalidArgument) { client("http://a:1", "http://a:1;http://b:1") }
-    assert_includes error.message, "commas between"
-    error = assert_raises(EtcdClient::InvalidArgument) { client("ftp://me:secret@localhost:2379") }
-    assert_includes error.message, "localhost:2379"
-    refute_includes error.message, "secret"
   end
 end

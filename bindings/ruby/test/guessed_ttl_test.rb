@@ -6,23 +6,10 @@ class GuessedTTLTest < V3Test
     refute_predicate writer.set(key, "leased", ttl: 3600).node, :ttl_guessed?
   end
 
-  def test_a_guess_and_its_copies_are_marked
+  def test_a_guess_is_a_field_of_the_node
     node = node_of_revoked_lease
     assert_predicate node, :ttl_guessed?
-    assert_predicate node.dup, :ttl_guessed?
-    assert_predicate Marshal.load(Marshal.dump(node)), :ttl_guessed?
-  end
-
-  def test_the_mark_is_no_member
-    node = node_of_revoked_lease
-    fields = [key, "leased", false, node.created_index, node.modified_index, node.ttl, node.expiration, []]
-    assert_equal fields, node.to_a
-    assert_equal fields, node.deconstruct
-
-    unmarked = EtcdClient::Node.new(**node.to_h)
-    refute_predicate unmarked, :ttl_guessed?
-    assert_equal unmarked, node
-    assert_equal unmarked.hash, node.hash
+    assert_predicate EtcdClient::Node.new(**node.to_h), :ttl_guessed?
   end
 
   private

@@ -40,7 +40,7 @@ class HabitsTest < V3Test
     values = [0, 1024, 1025, 100_000, 3].to_h { |size| ["m/é\0#{size}", Random.bytes(size).force_encoding(Encoding::UTF_8)] }
     values.each { |name, value| kv.put(name, value) }
     mirror = kv.mirror("m/").wait(:current)
-    assert_equal(values, values.to_h { |name, _| [name, mirror[name.encode(Encoding::ISO_8859_1)]] })
+    assert_equal(values, values.to_h { |name, _| [name, mirror[name.dup.force_encoding(Encoding::US_ASCII)]] })
     v3.close
     assert_raises(EtcdClient::Closed) { mirror["m/a"] }
   end

@@ -15,7 +15,7 @@ class KVManyTest < V3Test
   end
 
   def test_any_bytes_come_back_and_the_later_value_stays
-    kv.put_many_async([%w[é first], ["\0\xff".b, "\0"], ["empty", ""], ["é".encode("ISO-8859-1"), "東京"]]).value
+    kv.put_many_async([%w[é first], ["\0\xff".b, "\0"], ["empty", ""], ["é".b, "東京"]]).value
     assert_equal ["東京", "\0", ""], kv.get_many_async(["é", "\0\xff", "empty"]).value.map(&:value)
   end
 

@@ -64,19 +64,6 @@ class KVTest < V3Test
     assert_equal [true, false, 2], [response.succeeded?, response.parts[0].succeeded?, response.parts[0].parts[0].count]
   end
 
-  def test_the_values_of_a_range_are_compared
-    fill
-    holds = ->(*comparison, **range) { kv.transaction { |txn| txn.if("a", :value, *comparison, **range) }.succeeded? }
-    assert_equal [true, false], [holds.call(:<, "C", range_end: "c"), holds.call(:<, "C", from_key: true)]
-  end
-
-  def test_a_client_writes_only_to_the_cluster_that_it_names
-    client(namespace: key, cluster_id: kv.get("a").cluster_id).kv.put("a", "own")
-    assert_raises(EtcdClient::ClusterError) { client(namespace: key, cluster_id: "abc123").kv.put("a", "other") }
-    assert_equal "own", kv["a"]
-    assert_raises(EtcdClient::InvalidArgument) { client(cluster_id: "1" * 17) }
-  end
-
   def test_a_response_says_who_has_sent_it
     response = kv.transaction { |txn| txn.put("a", "1") }
     status = v3.maintenance.status

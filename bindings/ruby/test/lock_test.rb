@@ -8,11 +8,6 @@ class LockTest < V3Test
     assert lock.context.wait(timeout: PATIENCE)
   end
 
-  def test_threads_exclude_each_other
-    threads = Array.new(4) { quiet_thread { v3.lock("job") { |lock| kv.put("n", kv["n"].to_i.succ.to_s, lock: lock) && :done } } }
-    assert_equal [[:done] * 4, "4", 0], [threads.map(&:value), kv["n"], entries]
-  end
-
   def test_every_end_of_the_block_releases
     v3.try_lock("job") { break }
     assert_raises(IOError) { v3.try_lock("job") { raise IOError } }

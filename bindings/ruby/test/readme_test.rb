@@ -14,7 +14,7 @@ class ReadmeTest < V3Test
   end
 
   def test_the_table_has_all_settings
-    keywords = [EtcdClient::Client.instance_method(:initialize), EtcdClient::Config.method(:fill)].flat_map(&:parameters)
+    keywords = EtcdClient::Client.instance_method(:initialize).parameters
     settings = keywords.filter_map { |kind, name| name if kind == :key } + EtcdClient::Config::SETTERS.keys
     listed = SETTINGS.scan(/Ruby(?:, \w+)*: (`[^<|]*)/).join.scan(/\w+/) - ["endpoints"]
     assert_equal settings.map(&:to_s).sort, listed.sort

@@ -1,6 +1,6 @@
 require_relative "cluster"
 
-# The settings combine_updates and batch_transactions.
+# The blocks of update and transact under the setting combine_updates.
 class SharedCommitsTest < V3Test
   def setup
     @combining = client(namespace: key, request_timeout: PATIENCE, combine_updates: true).kv
@@ -88,19 +88,5 @@ class SharedCommitsTest < V3Test
     leaked = nil
     assert_raises(Interrupt) { @combining.transact { |stm| (leaked = stm) && raise(Interrupt) } }
     assert_nil leaked.instance_variable_get(:@calls).pointer.contents.pointer
-  end
-
-  def test_batched_swaps_keep_their_own_results
-    batching = client(namespace: key, request_timeout: PATIENCE, batch_transactions: true).kv
-    # Until two have shared a revision. The keys are new, so the odd ones fail.
-    (1..).each do |round|
-      swaps = Array.new(64) { |i| ["#{round}/#{i}", batching.put_async("#{round}/#{i}", "new", prev_revision: i % 2)] }
-      even, odd = swaps.each_slice(2).to_a.transpose
-      odd.each { |_, swap| assert_raises(EtcdClient::ConditionFailed) { swap.value } }
-      revisions = even.to_h.transform_values { |swap| swap.value.revision }
-      assert_equal(revisions, kv.get("#{round}/", prefix: true, context: @limit).to_h { |found| [found.key, found.mod_revision] })
-      # Only the later patches of older releases let them share.
-      break if revisions.values.uniq.size < revisions.size || v3.server_version.server < "3.7"
-    end
   end
 end

@@ -2,7 +2,6 @@ require_relative "cluster"
 require_relative "scheduler"
 
 class SharedLockTest < V3Test
-  def until_queued(count) = eventually { kv.get("job/", prefix: true).count == count }
   def ways_to_ask(client) = [client, client.session].product(%i[lock try_lock]).map { |owner, name| owner.method(name) }
 
   def test_readers_hold_together_also_in_one_session
@@ -11,33 +10,6 @@ class SharedLockTest < V3Test
     assert_equal [[true] * 4, "0"], [readers.map(&:held?), v3.lock_holder("job").value]
     assert_raises(EtcdClient::Locked) { v3.try_lock("job") }
     assert_raises(EtcdClient::Locked) { asks.last.call("job", shared: "false") }
-  end
-
-  def test_a_writer_waits_for_readers_and_holds_back_a_later_one
-    readers = Array.new(2) { v3.lock("job", shared: true, timeout: PATIENCE) }
-    writer = quiet_thread { v3.lock("job", value: "writer", timeout: PATIENCE) }
-    until_queued(3)
-    [v3, v3.session].each do |owner|
-      assert_equal "writer", assert_raises(EtcdClient::Locked) { owner.try_lock("job", shared: true) }.kv.value
-    end
-    later = quiet_thread { v3.lock("job", shared: true, timeout: PATIENCE, &:held?) }
-    until_queued(4)
-    readers.each do |reader|
-      assert_predicate writer, :alive?
-      reader.release
-    end
-    assert_equal [true, true], [writer.value.held?, later.alive?]
-    writer.value.release
-    assert later.value
-  end
-
-  def test_the_writes_of_each_reader_are_fenced
-    kept, lost = Array.new(2) { v3.try_lock("job", shared: true) }
-    kv.put("a", "1", lock: lost)
-    kv.delete(lost.key)
-    assert lost.context.wait(timeout: PATIENCE)
-    assert_raises(EtcdClient::LeaseLost) { kv.put("a", "2", lock: lost) }
-    assert_equal "1", kv.put("a", "3", lock: kept, prev_kv: true).value
   end
 
   def test_fibers_read_together

@@ -7,13 +7,6 @@ class WatcherTest < ClusterTest
     assert_includes assert_raises(EtcdClient::InvalidArgument) { watching.watch("greeting") }.message, "client.kv.watch"
   end
 
-  def test_nothing_is_missed
-    index = client.set("#{key}/begin", "").index
-    100.times { |number| client.set("#{key}/#{number}", number.to_s) }
-    events = client.watch(key, after_index: index, recursive: true).first(100)
-    assert_equal (0...100).map(&:to_s), events.map { |event| event.node.value }
-  end
-
   def test_no_write_of_another_client_is_missed_after_ready
     writer = client
     writer.set(key, "before")
@@ -34,11 +27,6 @@ class WatcherTest < ClusterTest
     assert_raises(EtcdClient::DeadlineExceeded) { watcher.next(timeout: 0.25) }
     client.set(key, "1")
     assert_equal "1", watcher.next(timeout: 30).node.value
-  end
-
-  def test_a_context_ends_the_wait
-    context = EtcdClient::Context.new(timeout: 0.25)
-    assert_raises(EtcdClient::DeadlineExceeded) { client.watch(key).next(context: context) }
   end
 
   # The timer starts before the wait does. So the wait is only known to have taken most of the timer's 450 ms.

@@ -17,8 +17,6 @@ module EtcdClient
     }.freeze
     ORDERS = { asc: 0, desc: 1 }.freeze
     PREFIX = Constants::PREFIX
-    # A file can leave these around a word, and the library ignores them too.
-    AROUND_A_WORD = /\A(?:\xEF\xBB\xBF)?[\s"']*|[\s"',]*(?:[ \t]#.*\s*)?\z/n
 
     def self.given?(value) = !value.equal?(ABSENT)
 
@@ -30,8 +28,8 @@ module EtcdClient
       text
     end
 
-    # A String in UTF-8. What is already, or is called binary, goes as it is: the library refuses what is not UTF-8. Nothing else is
-    # made a String of: nil, as a variable of the environment that is not set, would be the empty value, or the root's key.
+    # The bytes of a String. Its encoding is often only the locale's guess, so nothing is converted. Nothing else is made a String
+    # of: nil, as a variable of the environment that is not set, would be the empty value, or the root's key.
     def self.bytes(name, value)
       string(name, value).b
     end
@@ -39,8 +37,10 @@ module EtcdClient
     # The same without a copy, for a C function that neither waits nor calls back, so that no thread can change it meanwhile.
     def self.string(name, value)
       string = String.try_convert(value) or raise wrong_type(name, "a String", value)
-      encoding = string.encoding
-      encoding == Encoding::UTF_8 || encoding == Encoding::BINARY ? string : string.encode(Encoding::UTF_8)
+      return string if string.encoding.ascii_compatible?
+
+      # No locale has such an encoding, and in it even "a" would be another key.
+      raise InvalidArgument, "#{name}: is in #{string.encoding}; call encode(\"UTF-8\") on it for its text, or b for its bytes"
     end
 
     # The name of a file: a Pathname too.
@@ -86,7 +86,7 @@ module EtcdClient
     def self.on?(name, value)
       return value == true if value == true || !value
 
-      word = word_of(value) or raise wrong_type(name, "true or false", value)
+      word = word_of(name, value) or raise wrong_type(name, "true or false", value)
       return false if word == "" || Constants::FALSE_WORDS.include?(word)
       return true if Constants::TRUE_WORDS.include?(word)
 
@@ -94,7 +94,7 @@ module EtcdClient
     end
 
     # Whether a flag is nil or an empty text, as from a variable that is not set.
-    def self.unset?(value) = value.nil? || word_of(value) == ""
+    def self.unset?(value) = value.to_s.empty?
 
     def self.flag(name, value)
       on?(name, value) ? 1 : 0
@@ -102,19 +102,14 @@ module EtcdClient
 
     def self.prev_exist(wanted)
       PREV_EXIST.fetch(wanted) do
-        is_word = wanted.is_a?(String) && (Constants::TRUE_WORDS + Constants::FALSE_WORDS).include?(word_of(wanted))
+        is_word = wanted.is_a?(String) && (Constants::TRUE_WORDS + Constants::FALSE_WORDS).include?(word_of("prev_exist", wanted))
         is_word ? PREV_EXIST[on?("prev_exist", wanted)] : raise(wrong_type("prev_exist", "true or false", wanted))
       end
     end
 
-    # Whether the value of a setting is false, empty, a word for false or "none".
-    def self.none?(value)
-      value == false || (value.is_a?(String) && ["", "none", *Constants::FALSE_WORDS].include?(word_of(value)))
-    end
-
-    def self.word_of(value)
+    def self.word_of(name, value)
       case value
-      when String, Symbol, Integer then bytes("flag", value.to_s.scrub).gsub(AROUND_A_WORD, "").downcase
+      when String, Symbol, Integer then bytes(name, value.to_s).downcase
       end
     end
     private_class_method :word_of

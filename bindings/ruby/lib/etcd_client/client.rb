@@ -36,7 +36,7 @@ module EtcdClient
     # Like open, with the settings of etcdctl's variables (ETCDCTL_ENDPOINTS, ETCDCTL_USER, ...) and of ETCD_ENDPOINTS. Arguments win
     # over them. The Error for a bad value names its variable. With ETCDCTL_DISCOVERY_SRV it waits for DNS.
     def self.from_env(*endpoints, **settings, &block)
-      self.open(*endpoints, **settings, Environment => true, &block)
+      self.open(*endpoints, **settings, FROM_ENV => true, &block)
     end
 
     # Endpoints are URLs, or lists of them; without an argument, the local one. A list that is given must not be empty.
@@ -54,9 +54,8 @@ module EtcdClient
 
     # Ends the calls in flight and the watches, which raise Closed, as later ones do. Closing twice is fine.
     # It releases locks, sessions and registrations; if that takes more than `timeout:` seconds (5), they are left to expire.
-    # Without a `timeout:`, it then waits until the library's threads have exited.
     def close(timeout: nil)
-      @connection.close(Arguments.milliseconds("timeout", timeout || CLOSE_SECONDS), patient: !timeout)
+      @connection.close(Arguments.milliseconds("timeout", timeout || CLOSE_SECONDS))
       Trace.end_abandoned if @hook
       nil
     end
@@ -170,7 +169,7 @@ module EtcdClient
 
     # For a `close` that was interrupted before it began.
     def shut_down
-      @connection.shut_down(CLOSE_SECONDS * 1000, patient: false) unless closed?
+      @connection.shut_down(CLOSE_SECONDS * 1000) unless closed?
     end
 
     # A method of KV does not exist here, but the error says where it is.

@@ -36,16 +36,16 @@ module EtcdClient
       nil
     end
 
-    # With `patient`, it waits for the library's threads after the timeout too. What a child has inherited stays as it is.
-    def close(timeout_ms, patient:)
-      Worker.aside { shut_down(timeout_ms, patient: patient) }
+    # What a child has inherited stays as it is.
+    def close(timeout_ms)
+      Worker.aside { shut_down(timeout_ms) }
       @log&.finish
     end
 
     # The part of `close` that releases what the client holds. It lets no other fiber run.
-    def shut_down(timeout_ms, patient:)
+    def shut_down(timeout_ms)
       Interrupts.deferred do
-        close_client(timeout_ms, patient) unless inherited?
+        close_client(timeout_ms) unless inherited?
         @closed = true
       end
     end
@@ -76,11 +76,10 @@ module EtcdClient
       client
     end
 
-    def close_client(timeout_ms, patient)
+    def close_client(timeout_ms)
       Error.check_call { |error| Native.etcd_client_close(@handle, timeout_ms, error) }
     rescue DeadlineExceeded
       # The client is closed all the same.
-      Error.check_call { |error| Native.etcd_client_close(@handle, 0, error) } if patient
     end
   end
   private_constant :Connection

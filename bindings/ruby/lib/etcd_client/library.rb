@@ -1,5 +1,5 @@
 module EtcdClient
-  # Finds the shared library: in ETCD_CLIENT_LIBRARY, then in the gem, then in the system.
+  # Names the shared library: that of ETCD_CLIENT_LIBRARY, or else the one for which the gem was built.
   module Library
     FOLDER, NAME = case RUBY_PLATFORM
                    when /mingw|mswin/ then %w[bin etcd_client.dll]
@@ -9,13 +9,12 @@ module EtcdClient
 
     class << self
       def path
-        from_environment || from_gem || NAME
+        from_environment || (root ? File.join(root, FOLDER, NAME) : NAME)
       end
 
       # The path of a file that came with the gem, such as "share/man/man1/etcdc.1", or nil.
       def bundled(file)
-        # RubyGems may keep what it built during the installation in another folder of the load path.
-        [File.dirname(__dir__), *$LOAD_PATH].map { |lib| File.join(lib, "etcd_client/native", file) }.find { |path| File.exist?(path) }
+        File.join(root, file) if root && File.exist?(File.join(root, file))
       end
 
       # The message for a library that did not load.
@@ -23,7 +22,7 @@ module EtcdClient
         platform = RUBY_PLATFORM.delete_suffix("-gnu")
         remedy = if from_environment
                    "Set ETCD_CLIENT_LIBRARY to the path of a #{NAME} for #{RUBY_PLATFORM}, or unset it."
-                 elsif from_gem
+                 elsif root
                    "Install the libetcd_client gem for #{platform}, or set ETCD_CLIENT_LIBRARY to the path of another #{NAME}."
                  else
                    "Install the libetcd_client gem for #{platform}, which contains the library, or install the library in the " \
@@ -44,8 +43,12 @@ module EtcdClient
         named unless named.empty?
       end
 
-      def from_gem
-        bundled(File.join(FOLDER, NAME))
+      # Not require_relative: a gem with a library has its own file of this name, earlier in the load path.
+      def root
+        require "etcd_client/location"
+        ROOT
+      rescue LoadError => e
+        raise LoadError, "#{e.message}\nInstall the libetcd_client gem again, or set ETCD_CLIENT_LIBRARY to the path of a #{NAME}."
       end
     end
   end

@@ -29,7 +29,7 @@ module EtcdClient
       KVOptions.new(KVOptions::PUT_MANY, options).with do |native|
         @calls.send(how, result, :etcd_kv_put_many_async, *arguments, native, timeout: timeout, context: context)
       end
-    rescue Error, TypeError, ArgumentError, EncodingError => e
+    rescue Error, TypeError, ArgumentError => e
       raise WrittenKeys.add(e, keys || [])
     end
   end

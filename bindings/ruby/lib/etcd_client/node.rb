@@ -4,7 +4,8 @@ module EtcdClient
   # A key or a directory. `value` is any text, NUL too, and empty for a directory and after a delete; where it is not UTF-8, which
   # etcd v3 can hold, it has the same bytes all the same, and `value.valid_encoding?` is false. `ttl` the seconds that are
   # left, 0 for none; `expiration` by the server's clock, or nil; `modified_index` what prev_index compares with.
-  Node = Struct.new(:key, :value, :directory, :created_index, :modified_index, :ttl, :expiration, :nodes, keyword_init: true)
+  Node = Struct.new(:key, :value, :directory, :created_index, :modified_index, :ttl, :expiration, :ttl_guessed, :nodes,
+                    keyword_init: true)
 
   # A listing can have 4,095 levels, which is more than the stack of a fiber. So nothing here recurses, as Struct's methods would.
   class Node
@@ -33,14 +34,12 @@ module EtcdClient
       end
 
       def without_children(document)
-        node = new(
+        new(
           key: text(document, "key"), value: text(document, "value"), directory: document.fetch("dir", false),
           created_index: document.fetch("createdIndex", 0), modified_index: document.fetch("modifiedIndex", 0),
-          ttl: document.fetch("ttl", 0), expiration: document["expiration"]&.then { |time| Time.iso8601(time) }, nodes: []
+          ttl: document.fetch("ttl", 0), expiration: document["expiration"]&.then { |time| Time.iso8601(time) },
+          ttl_guessed: document.fetch("ttlIsGuessed", false), nodes: []
         )
-        # Another member would break the programs that unpack a node by position.
-        node.instance_variable_set(:@ttl_guessed, true) if document["ttlIsGuessed"]
-        node
       end
 
       # JSON has the bytes of what is no text under another name.
@@ -55,7 +54,7 @@ module EtcdClient
     # Whether `ttl` and `expiration` are a guess. That happens only over v3: in an event, the response to a write or a local get, or if
     # the key's lease has just gone. The node then has the whole TTL of its write, or none if the client has never heard that.
     # Do not write such a TTL back, or plan a renewal by it, but read the key again.
-    def ttl_guessed? = instance_variable_defined?(:@ttl_guessed)
+    alias ttl_guessed? ttl_guessed
 
     # Yields this node and all below it, each directory before its contents.
     def walk
