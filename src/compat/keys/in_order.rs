@@ -66,7 +66,7 @@ impl Snapshot {
 }
 
 pub async fn create(call: KeysCall<'_>, value: &Bytes, options: &CreateInOrderOptions) -> Result<Value> {
-    call.refuse_too_deep_for_entry().await?;
+    call.refuse_too_deep_to_create(call.tree_key.depth() + 1).await?;
     let held = HeldLease::default();
     call.write(options.ttl, Reason::Value, &held, |call| Append::new(call, value).run(&held)).await
 }

@@ -96,7 +96,7 @@ impl StoreError {
 pub fn with_limit_advice(refusal: Refusal, endpoint: &Endpoint, tree_key: &TreeKey) -> Error {
     let advice: Cow<'_, str> = if RefusalCode::TooManyOps.is(&refusal) {
         let depth = tree_key.depth();
-        format!("the key lies in {depth} directories; etcd takes some 64, unless its --max-txn-ops allows more").into()
+        format!("the key lies in {depth} directories; etcd takes some 62, unless its --max-txn-ops allows more").into()
     } else if let Some(advice) = refusal::size_advice(&refusal) {
         advice.into()
     } else if refusal.message.contains("request is too large") {
@@ -152,9 +152,9 @@ impl KeysCall<'_> {
         self.require_operations(2 * (self.tree_key.depth() + 1)).await
     }
 
-    /// The same for an entry of the call's directory, which could otherwise be created and never read.
-    pub async fn refuse_too_deep_for_entry(&self) -> Result<()> {
-        self.require_operations(2 * (self.tree_key.depth() + 2)).await
+    /// A tree could grow level by level, until a write no longer fits beside its lookup. `depth` is that of the new key.
+    pub async fn refuse_too_deep_to_create(&self, depth: usize) -> Result<()> {
+        self.require_operations(2 * (depth + 1) + 1).await
     }
 
     async fn require_operations(&self, count: usize) -> Result<()> {

@@ -32,7 +32,11 @@ pub async fn set(call: KeysCall<'_>, value: Bytes, options: &SetOptions, guard: 
     }
     let expected_value = expected_value(options.prev_value.as_deref().filter(|_| !options.dir))?;
     let set = Set { kind: SetKind::of(options), options, value, expected_value };
-    call.refuse_too_deep().await?;
+    if set.goal() == Goal::Create {
+        call.refuse_too_deep_to_create(call.tree_key.depth()).await?;
+    } else {
+        call.refuse_too_deep().await?;
+    }
     let reason = if set.makes_a_directory() && options.ttl.is_some() {
         call.require_current_server().await?;
         directory::reason(call)?

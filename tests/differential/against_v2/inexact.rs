@@ -223,21 +223,22 @@ fn where_a_native_program_made_file_and_directory_of_one_name_the_file_is_seen_a
 #[test]
 fn only_so_many_directories_fit_into_a_transaction() {
     let (_server, v3) = start();
-    let deepest = "/deep".repeat(64);
+    let deepest = "/deep".repeat(63);
     v3.set(&deepest, "x").expect("as deep as it goes");
     v3.set_with(None, &deepest, "y", &Set { prev_value: Some("x"), ttl_ms: Some(600_000), ..Set::default() })
         .expect("a swap");
     assert_eq!(v3.get(&deepest).expect("a get").value(), "y");
     v3.delete(&deepest).expect("a delete");
     v3.get(&deepest).expect_err("it is gone");
-    v3.set_with(None, &deepest, "", &Set { dir: true, ..Set::default() }).expect("a directory");
+    v3.set_with(None, &deepest, "", &Set { dir: true, ttl_ms: Some(600_000), ..Set::default() }).expect("a directory");
     v3.get(&deepest).expect("a listing");
-    v3.create_in_order(&deepest, "x", None).expect_err("its entry could not be read");
+    v3.set(&format!("{deepest}/file"), "x").expect_err("too deep, also where its directory exists");
+    v3.create_in_order(&deepest, "x", None).expect_err("its entry would be too deep");
     v3.delete_with(None, &deepest, &Delete { recursive: true, ..Delete::default() }).expect("a delete of the tree");
-    let entry = v3.create_in_order(&"/queue".repeat(63), "x", None).expect("an entry");
+    let entry = v3.create_in_order(&"/queue".repeat(62), "x", None).expect("an entry");
     v3.delete(&node(entry).key).expect("a delete of the entry");
 
-    let failure = v3.set(&"/deep".repeat(65), "x").expect_err("too deep");
+    let failure = v3.set(&"/deep".repeat(64), "x").expect_err("too deep");
     assert_eq!(failure.status, ETCD_ERR_API);
     assert!(failure.message.contains("--max-txn-ops"), "{}", failure.message);
 }
