@@ -116,9 +116,15 @@ class AsyncWatcher(_WatcherBase, AsyncIterator[response.Response]):
                 wait.ready = queue.when_ready(wait.future)
         if wait.ready is not None:
             await asyncio.shield(wait.ready)
-        if self._wait is wait:
+        if self._wait is not wait:
+            return
+        try:
             self._wait = None
             self._events.receive(lib.etcd_future_take_response, wait.future)
+        except BaseException:
+            self._wait = None
+            wait.future.free()  # or it would keep its event from the next wait, for as long as a traceback refers to it
+            raise
 
     def _begin_wait(self) -> _Wait:
         if self._wait is not None:
