@@ -1,4 +1,4 @@
-"""Hatchling's build hook: adds the library, etcdc and their documents to the wheel, and the types of the name etcd_client.
+"""Hatchling's build hook: adds the library, etcdc and their documents to the wheel, and writes where the library is.
 
 packaging/python/wheel passes their tree in ETCD_CLIENT_WHEEL_TREE and its tag in ETCD_CLIENT_WHEEL_PLATFORM.
 Otherwise packaging/tree makes a tree for this machine.
@@ -23,30 +23,43 @@ ETCDC_DATA = (
 )
 # Python's own tag may name both processors, or an older macOS than packaging/tree builds for.
 MACOS_TAGS = {"aarch64-apple-darwin": "macosx_11_0_arm64", "x86_64-apple-darwin": "macosx_11_0_x86_64"}
+LOCATION = "libetcd_client/_location.py"
+BUNDLED_LOCATION = '''\
+"""Names the library inside this package. The build of the wheel wrote this file."""
+
+import os
+
+LIBRARY = os.path.join(os.path.dirname(os.path.abspath(__file__)), "{name}")
+'''
+
+
+def library_for(platform: str) -> str:
+    """The path of the library in a tree."""
+    if platform.startswith("win"):
+        return "bin/etcd_client.dll"
+    return "lib/libetcd_client.0.dylib" if platform.startswith("macosx") else "lib/libetcd_client.so.0"
 
 
 class BundleLibrary(BuildHookInterface):  # type: ignore[type-arg]  # not generic in Hatchling 1.12
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
+        # An editable install imports from the source folder, so it would not find a library in site-packages.
+        if version == "editable":
+            return
+        if os.environ.get("ETCD_CLIENT_SYSTEM") == "1":
+            build_data["force_include"][str(Path(self.root, "bindings/python", LOCATION))] = LOCATION
+            return
         # An attribute, so that the folder stays until the wheel is written.
         self._work = tempfile.TemporaryDirectory(prefix="etcd-wheel.")
-        build_data["force_include"][str(self._write_stubs())] = "etcd_client-stubs"
-        # An editable install imports from the source folder, so it would not find a library in site-packages.
-        if version == "editable" or os.environ.get("ETCD_CLIENT_SYSTEM") == "1":
-            return
         tree = Path(os.environ.get("ETCD_CLIENT_WHEEL_TREE") or self._make_tree())
         platform = os.environ.get("ETCD_CLIENT_WHEEL_PLATFORM") or self._platform(tree)
         build_data["pure_python"] = False
         build_data["tag"] = f"py3-none-{platform}"
         build_data["force_include"].update({str(source): place for source, place in self._files(tree, platform).items()})
 
-    def _write_stubs(self) -> Path:
-        """Type checkers read no types from an installed module of one file, such as etcd_client.py."""
-        stubs = Path(self._work.name, "stubs")
-        stubs.mkdir()
-        (stubs / "__init__.pyi").write_bytes(b"from libetcd_client import *\n")
-        for module in Path(self.root, "bindings/python/libetcd_client").glob("[!_]*.py"):
-            (stubs / f"{module.stem}.pyi").write_bytes(f"from libetcd_client.{module.stem} import *\n".encode())
-        return stubs
+    def _write_location(self, library: Path) -> Path:
+        location = Path(self._work.name, "_location.py")
+        location.write_bytes(BUNDLED_LOCATION.format(name=library.name).encode())
+        return location
 
     def _make_tree(self) -> Path:
         if sys.platform not in ("linux", "darwin"):
@@ -69,14 +82,12 @@ class BundleLibrary(BuildHookInterface):  # type: ignore[type-arg]  # not generi
         # Hatchling adds the project's own licences. Only the tree of a release has these.
         files = {file: f"{name}.dist-info/licenses/{file.name}" for file in sorted(documents.glob("*-LICENCES.*"))}
         files.update({file: f"{name}.dist-info/sboms/{file.name}" for file in sorted(documents.glob("*.cdx.json"))})
-        if platform.startswith("win"):
-            return {tree / "bin/etcd_client.dll": "libetcd_client/etcd_client.dll", **files}
-        here = Path(self.root, "packaging/python")
-        library = "libetcd_client.0.dylib" if platform.startswith("macosx") else "libetcd_client.so.0"
-        files = {tree / "lib" / library: f"libetcd_client/{library}", **files}
-        # `make install-library` leaves it out.
+        library = tree / library_for(platform)
+        files = {library: f"libetcd_client/{library.name}", self._write_location(library): LOCATION, **files}
+        # Windows has no etcdc, and `make install-library` leaves it out.
         if not (tree / "bin/etcdc").exists():
             return files
+        here = Path(self.root, "packaging/python")
         return {
             tree / "bin/etcdc": "libetcd_client/etcdc",
             here / "etcdc_launcher.py": "_etcdc_launcher.py",

@@ -8,7 +8,6 @@ import math
 import numbers
 import operator
 import os
-import re
 from datetime import timedelta
 from typing import Any, Iterable, Mapping, Optional, Protocol, Union
 
@@ -30,9 +29,6 @@ AnyLease = Union[int, _HasLease]
 _GREATEST_INDEX = 2**64 - 1
 _GREATEST_MILLISECONDS = 2**63 - 1
 
-# A file can leave these around a word, and the library ignores them too.
-_AROUND_A_WORD = re.compile(r"""\A[\ufeff\s"']+|[\s"',]*(?:[ \t]#.*\s*)?\Z""")
-
 _PREV_EXIST = {None: _constants.PREV_IGNORE, True: _constants.PREV_EXIST, False: _constants.PREV_NO_EXIST}
 
 
@@ -42,7 +38,7 @@ def text(name: str, content: str) -> bytes:
         raise _wrong_type(name, "a str", content)
     if "\0" in content:
         raise InvalidArgument(f"{name}: has a NUL in it")
-    return _utf_8(content)
+    return _utf_8(name, content)
 
 
 def path(name: str, content: FilePath) -> bytes:
@@ -51,13 +47,13 @@ def path(name: str, content: FilePath) -> bytes:
 
 def value(name: str, content: Value) -> bytes:
     """Any bytes; over v2 the library refuses what is not UTF-8."""
+    if isinstance(content, str):
+        return _utf_8(name, content)
     if isinstance(content, bytes):
         return content
     if isinstance(content, (bytearray, memoryview)):
         return bytes(content)
-    if not isinstance(content, str):
-        raise _wrong_type(name, "a str or bytes", content)
-    return _utf_8(content)
+    raise _wrong_type(name, "a str or bytes", content)
 
 
 def optional_text(name: str, content: Optional[str]) -> Optional[bytes]:
@@ -65,13 +61,10 @@ def optional_text(name: str, content: Optional[str]) -> Optional[bytes]:
 
 
 def sized(name: str, content: Value) -> tuple[bytes, int]:
-    """A pointer and a length. A str must have an encoding, because the v3 API would store any bytes."""
+    """A pointer and a length."""
     if type(content) is bytes:
         return content, len(content)
-    try:
-        encoded = content.encode("utf-8", "surrogateescape") if isinstance(content, str) else value(name, content)
-    except UnicodeEncodeError:
-        raise InvalidArgument(f"{name}: has a lone surrogate, which UTF-8 cannot encode; pass bytes") from None
+    encoded = value(name, content)
     return encoded, len(encoded)
 
 
@@ -105,12 +98,12 @@ def lease_id(name: str, lease: AnyLease) -> int:
     return integer(name, number)
 
 
-def _utf_8(content: str) -> bytes:
-    """With the bytes of a value that was no text (response.py). Other lone surrogates stay what they are: the library refuses them."""
+def _utf_8(name: str, content: str) -> bytes:
+    """The surrogates that stand for the bytes of a value that was no text (response.py) become those bytes again."""
     try:
         return content.encode("utf-8", "surrogateescape")
     except UnicodeEncodeError:
-        return content.encode("utf-8", "surrogatepass")
+        raise InvalidArgument(f"{name}: has a lone surrogate, which UTF-8 cannot encode; remove or replace it") from None
 
 
 def entries(name: str, content: Union[str, Iterable[str]]) -> list[bytes]:
@@ -166,21 +159,12 @@ def flag_if_given(name: str, on: object) -> Optional[bool]:
         on = on.decode(errors="replace")
     if not isinstance(on, (int, str)):
         raise _wrong_type(name, "True or False", on)
-    word = _AROUND_A_WORD.sub("", on).lower() if isinstance(on, str) else f"{on:d}"
+    word = on.lower() if isinstance(on, str) else f"{on:d}"
     if not word:
         return None
     if word not in (*_constants.TRUE_WORDS, *_constants.FALSE_WORDS):
-        raise InvalidArgument(f"{name}: has to be True or False, or a word for one of them, such as 'yes' or 'no'")
+        raise InvalidArgument(f"{name}: has to be True or False, or a word for one of them, such as 'yes' or 'no', not {on!r}")
     return word in _constants.TRUE_WORDS
-
-
-def says_none(content: object) -> bool:
-    """Whether the value of a setting is False, empty, a word for false or "none"."""
-    if isinstance(content, (bytes, bytearray, memoryview)):
-        content = bytes(content).decode(errors="replace")
-    if not isinstance(content, str):
-        return content is False
-    return _AROUND_A_WORD.sub("", content).lower() in ("", "none", *_constants.FALSE_WORDS)
 
 
 def prev_exist(wanted: Optional[bool]) -> int:

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 C = TypeVar("C", bound="ClientBase")
 
-_DEFAULT_RELEASE_MS = 5000
+_DEFAULT_CLOSE_MS = 5000
 _OF_KV = "put", "get_many", "put_many", "commit", "scan", "compact", "transact"
 
 
@@ -109,7 +109,7 @@ class ClientBase(ClientPart):
 
     def _closing(self, timeout: Optional[Seconds]) -> Callable[[], None]:
         """Marks the client as closed, and returns the part of closing that blocks. That waits for an earlier one too."""
-        limit = _DEFAULT_RELEASE_MS if timeout is None else max(1, milliseconds("timeout", timeout))  # 0 would be no limit
+        limit = _DEFAULT_CLOSE_MS if timeout is None else max(1, milliseconds("timeout", timeout))  # 0 would be no limit
         core = self._core
         core.closed = True
         handle = core.handle_if_open
@@ -120,9 +120,7 @@ class ClientBase(ClientPart):
             try:
                 invoke(lib.etcd_client_close, handle, limit)
             except DeadlineExceeded:
-                if timeout is not None:
-                    return  # the client is closed anyway
-                invoke(lib.etcd_client_close, handle, 0)
+                return  # the client is closed anyway
             if core.log is not None:
                 core.log.finish(limit / 1000)
 

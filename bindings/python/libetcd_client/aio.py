@@ -23,7 +23,6 @@ from .maintenance import AsyncMaintenance
 from .members import Member, ServerVersion
 from .mirror import AsyncMirror
 from .registration import AsyncRegistration
-from .watcher import AsyncWatcher as AsyncWatcher
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -42,8 +41,7 @@ class AsyncClient(_client_base.ClientBase, AsyncKeys):
         self.leases = AsyncLeases(self._core)
         self.auth = AsyncAuth(self._core)
         self.maintenance = AsyncMaintenance(self._core)
-        if not hasattr(self, "keys"):  # a subclass may have its own
-            self.keys = AsyncKeys(self._core)
+        self.keys = AsyncKeys(self._core)
 
     _has_closed = False
 

@@ -46,8 +46,7 @@ class Client(_client_base.ClientBase, Keys):
         self.leases = Leases(self._core)
         self.auth = Auth(self._core)
         self.maintenance = Maintenance(self._core)
-        if not hasattr(self, "keys"):  # a subclass may have its own
-            self.keys = Keys(self._core)
+        self.keys = Keys(self._core)
 
     session = opens(sessions.Session, sessions.session)
     resume_session = opens(sessions.Session, sessions.resume_session)
@@ -80,7 +79,6 @@ class Client(_client_base.ClientBase, Keys):
         """Ends the calls in flight and the watches, which raise Closed, as later ones do. A second close waits for the first.
 
         It releases locks, sessions and registrations. If that takes over `timeout` seconds (5), they are left to expire.
-        Without a `timeout`, it then waits until the library's threads have exited.
         """
         beside_greenlets(self._closing(timeout))
 

@@ -49,10 +49,6 @@ class InvalidArgument(Error, ValueError):
     status = _constants.ERR_INVALID_ARGUMENT
 
 
-class InvalidNumber(InvalidArgument, TypeError):
-    """The text of a setting is no time or number. Programs may catch it as a wrong value or as a wrong type."""
-
-
 class Closed(Error):
     """The client or the watcher was closed."""
 

@@ -1,4 +1,4 @@
-"""The keys API, with the directories and texts of etcd v2: `client.keys`. The client has the same methods under their released names."""
+"""The keys API, with the directories and texts of etcd v2: `client.keys`. The client itself has the same methods."""
 
 from __future__ import annotations
 

@@ -61,8 +61,8 @@ class Arguments(ClusterTest):
                 self.refused(kind, "timeout", lambda: client.set(self.key, "1", timeout=seconds))
                 self.refused(kind, "timeout", lambda: client.watch(self.key).next(timeout=seconds))
                 self.refused(kind, "timeout", lambda: Context(timeout=seconds))
-                self.refused(kind, "request_timeout", lambda: Client(endpoints(), request_timeout=seconds))
-                self.refused(kind, "connect_timeout", lambda: Client(endpoints(), connect_timeout=seconds))
+                if not isinstance(seconds, str):  # a setting takes text too
+                    self.refused(kind, "request_timeout", lambda: Client(endpoints(), request_timeout=seconds))
         with self.assertRaises(libetcd_client.KeyNotFound):
             client.get(self.key)
 
@@ -92,6 +92,11 @@ class Arguments(ClusterTest):
                     self.refused(TypeError, "prev_value", lambda: client.set(self.key, "1", prev_value=other))
                     self.refused(TypeError, "prev_value", lambda: client.delete(self.key, prev_value=other))
                     self.refused(TypeError, "prev_exist", lambda: client.set(self.key, "1", prev_exist=other))
+
+    def test_a_lone_surrogate_is_named(self):
+        client = self.client()
+        self.refused(libetcd_client.InvalidArgument, "key", lambda: client.get("/\ud800"))
+        self.refused(libetcd_client.InvalidArgument, "value", lambda: client.set(self.key, "\ud800"))
 
     def test_a_flag_is_no_other_number_than_0_or_1(self):
         client = self.client()

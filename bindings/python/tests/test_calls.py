@@ -108,11 +108,5 @@ class Calls(ClusterTest):
         self.assertIn(b"KeyboardInterrupt", errors)
 
 
-class Library(unittest.TestCase):
-    def test_the_number_is_that_of_the_text(self):
-        major, minor, patch = map(int, libetcd_client.library_version().split("."))
-        self.assertEqual(major << 16 | minor << 8 | patch, libetcd_client.library_version_number())
-
-
 if __name__ == "__main__":
     unittest.main()

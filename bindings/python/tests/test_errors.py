@@ -47,7 +47,6 @@ class Errors(ClusterTest):
             lambda: client.get("/a\0b"),
             lambda: client.get("/../members"),
             lambda: client.set("/a", b"\xC3\x28"),
-            lambda: client.set("/a", "\ud800"),
             lambda: client.set("/a", "1", ttl=0),
             lambda: Client("localhost"),
         ):
@@ -55,12 +54,6 @@ class Errors(ClusterTest):
                 call()
             self.assertIsInstance(raised.exception, ValueError)
             self.assertTrue(str(raised.exception))
-
-    def test_a_password_in_an_endpoint_is_not_told(self):
-        with self.assertRaises(libetcd_client.InvalidArgument) as raised:
-            Client("ftp://me:secret@localhost:2379")
-        self.assertIn("localhost:2379", str(raised.exception))
-        self.assertNotIn("secret", str(raised.exception))
 
 
 if __name__ == "__main__":

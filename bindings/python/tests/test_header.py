@@ -21,9 +21,11 @@ NOT_USED = {
     r"config_set_log": "a slow handler would stop the library's thread",
     r"(config|context|queue|kv_txn|\w+_options)_free": "the result type of its constructor calls it",
     r"kv_(update|transact|change_put|change_delete)": "the loop is in Python, so that Ctrl-C, exceptions and coroutines work",
-    r"config_(add_\w+|set_(?!log|hook|dialer|credentials)\w+)": "etcd_config_set does it, and gives a reason",
+    r"config_(add_\w+|set_(?!log|hook|dialer)\w+)": "etcd_config_set does it, and gives a reason",
     r"config_read_env": "etcd_config_fill_from_env keeps the arguments",
     r"config_set_dialer": "only C, C++ and Go have a dialer",
+    r"error_system_code": "Python has no dialer, and the message names the system's error",
+    r"env_variable": "os.environ does it",
     r"client_from_env": "from_env also takes settings",
     r"(kv_)?watcher_start": "a watcher is an iterator",
 }

@@ -1,4 +1,4 @@
-"""Where the package looks for the library. Each test imports a copy of the package in a new process."""
+"""Which library the package loads. Each test imports a copy of the package in a new process."""
 import os
 import shutil
 import subprocess
@@ -23,9 +23,9 @@ class Loader(unittest.TestCase):
         self.folder = Path(tempfile.mkdtemp()).resolve()
         self.addCleanup(shutil.rmtree, self.folder)
         shutil.copytree(Path(libetcd_client.__file__).parent, self.folder / "libetcd_client")
-        self.named, self.bundled, self.system = (self.folder / place / NAME for place in ("named", "libetcd_client", "system"))
-        for copy in self.named, self.bundled, self.system:
-            copy.parent.mkdir(exist_ok=True)
+        self.named, self.system = (self.folder / place / NAME for place in ("named", "system"))
+        for copy in self.named, self.system:
+            copy.parent.mkdir()
             shutil.copy(library_in(Path("/proc/self/maps").read_text()), copy)
 
     def run_import(self, named: str = "") -> "subprocess.CompletedProcess[str]":
@@ -33,28 +33,19 @@ class Loader(unittest.TestCase):
         command = [sys.executable, "-c", "import libetcd_client; print(open('/proc/self/maps').read())"]
         return subprocess.run(command, cwd=self.folder, env=environment, capture_output=True, text=True, check=False)
 
-    def test_the_variable_comes_first(self) -> None:
+    def test_the_variable_wins(self) -> None:
         self.assertEqual(self.named, library_in(self.run_import(str(self.named)).stdout))
 
-    def test_the_bundled_library_comes_second(self) -> None:
-        self.assertEqual(self.bundled, library_in(self.run_import().stdout))
-
-    def test_the_system_comes_last(self) -> None:
-        self.bundled.unlink()
+    def test_the_source_tree_loads_the_library_of_the_system(self) -> None:
         self.assertEqual(self.system, library_in(self.run_import().stdout))
 
     def test_a_wrong_variable_is_an_error(self) -> None:
-        self.assertRegex(self.run_import("/not/there.so").stderr, "OSError: .*ETCD_CLIENT_LIBRARY.*/not/there.so")
+        self.assertRegex(self.run_import("/not/there.so").stderr, "ImportError: .*ETCD_CLIENT_LIBRARY.*/not/there.so")
 
-    def test_a_damaged_bundled_library_is_an_error(self) -> None:
-        self.bundled.write_bytes(b"")
-        self.assertRegex(self.run_import().stderr, "ImportError: .*reinstall")
+    def test_a_wheel_that_has_lost_its_library_loads_no_other(self) -> None:
+        package = self.folder / "libetcd_client"
+        (package / "_location.py").write_text(f"LIBRARY = {str(package / NAME)!r}")
+        self.assertRegex(self.run_import().stderr, "ImportError: .*install a wheel.*ETCD_CLIENT_LIBRARY")
 
     def test_a_missing_function_is_named(self) -> None:
         self.assertRegex(self.run_import("libc.so.6").stderr, "ImportError: libc.so.6 has no etcd_status_name")
-
-    def test_without_a_library_the_error_says_what_to_do(self) -> None:
-        self.bundled.unlink()
-        # An empty file, because without one the loader would go on to a library that is installed on this machine.
-        self.system.write_bytes(b"")
-        self.assertRegex(self.run_import().stderr, "ImportError: .*install a wheel.*ETCD_CLIENT_LIBRARY")

@@ -42,12 +42,11 @@ class Advice(V3Test):
         self.advises("kv.get", self.client.mirror("m").get, "other")
         self.advises("try_lock", self.client.lock, "free", timeout=0)
 
-    def test_the_keys_api_and_the_settings_give_reasons(self):
+    def test_the_keys_api_gives_reasons(self):
         self.assertRaisesRegex(InvalidArgument, "^ttl: has to be above 0", self.client.keys.set, "/g", "x", ttl=0)
         self.assertRaisesRegex(InvalidArgument, "^prev_value: is empty", self.client.keys.set, "/g", "x", prev_value="")
         self.assertRaisesRegex(InvalidArgument, "^prev_value: is empty", self.client.keys.delete, "/g", prev_value="")
         self.assertRaisesRegex(InvalidArgument, "^idle_timeout: must not be negative", self.client.keys.watch, "/g", idle_timeout=-1)
-        self.assertRaisesRegex(InvalidArgument, "^max_mirror_age: has to be from 5", self.new_client, max_mirror_age=1)
 
     def test_the_client_itself_refuses_a_watch_that_may_be_meant_for_kv(self):
         self.client.keys.watch("greeting").stop()

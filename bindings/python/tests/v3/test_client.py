@@ -12,12 +12,12 @@ from tests.v3.support import WAIT, V3Test, until
 
 
 class Clients(V3Test):
-    def test_close_waits_on_only_after_its_default_limit(self) -> None:
-        for timeout, limits in (None, [5000, 0]), (2, [2000]):
+    def test_close_returns_at_its_limit(self) -> None:
+        for timeout, limit in (None, 5000), (2, 2000):
             client = self.new_client()
-            with patch("libetcd_client._client_base.invoke", side_effect=[DeadlineExceeded("late"), None]) as invoke:
+            with patch("libetcd_client._client_base.invoke", side_effect=DeadlineExceeded("late")) as invoke:
                 client.close(timeout)
-            self.assertEqual(limits, [call.args[2] for call in invoke.call_args_list])
+            self.assertEqual([limit], [call.args[2] for call in invoke.call_args_list])
 
     def refusing_url(self) -> str:
         unused = socket.socket()
@@ -52,18 +52,6 @@ class Clients(V3Test):
             client.start_auto_sync(10)
             until(lambda: log.output)
             client.stop_auto_sync()
-
-    def test_wrong_settings_are_refused(self) -> None:
-        self.assertRaisesRegex(TypeError, "name_space", self.new_client, name_space="a")
-        for name, value in (
-            ("protocol", 4),
-            ("selection", "x"),
-            ("max_redirects", 2**32),
-            ("ca_pem", "x"),
-            ("cert_pem", "x"),
-            ("proxy", "ftp://"),
-        ):
-            self.assertRaises(libetcd_client.Error, self.new_client, **{name: value})
 
     def test_a_key_is_kept_alive_until_the_context_ends(self) -> None:
         key = "/" + self.namespace + "alive"

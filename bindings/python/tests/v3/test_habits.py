@@ -206,19 +206,3 @@ class Introspection(V3Test):
         for one in self.client, self.kv, self.client.mirror("m"):
             self.assertRaisesRegex(TypeError, "pass the settings", pickle.dumps, one)
         self.assertEqual(libetcd_client.library_version(), libetcd_client.__version__)
-
-    def test_a_subclass_keeps_its_own_keys(self):
-        class Listing(Client):
-            def keys(self):
-                return ["own"]
-
-        with Listing(endpoints()) as listing:
-            self.assertEqual(["own"], listing.keys())
-        # Before Python 3.12 a cached_property takes a lock, which a child could inherit while it is held.
-        self.assertIn("keys", vars(self.client))
-
-    def test_the_released_name_is_the_same_package(self):
-        import etcd_client.aio
-
-        self.assertIs(libetcd_client, etcd_client)
-        self.assertIs(libetcd_client.errors.Error, pickle.loads(b"cetcd_client.errors\nError\n."))

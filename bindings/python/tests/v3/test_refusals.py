@@ -36,7 +36,7 @@ class Refusals(unittest.TestCase):
             self.addCleanup(lambda: (clients[0].close(), asyncio.run(clients[1].close())))
             mirrors, begun = [clients[0].mirror("a"), clients[0].mirror("a"), clients[1].mirror("a")], []
             waits = [mock.patch.object(mirror, "changed", wraps=mirror.changed).start() for mirror in mirrors[1:]]
-            as_released = Call(follow, mirrors[0])
+            strict = Call(follow, mirrors[0])
             loops = Call(follow, mirrors[1], keep_going=True), Call(asyncio.run, follow_in_asyncio(), debug=False)
             until(lambda: len(begun) == 3)
 
@@ -44,8 +44,8 @@ class Refusals(unittest.TestCase):
             root.auth.change_password("root", "new")
             root.set_credentials("root", "new")
             relay.cut(), relay.mend()
-            until(lambda: not as_released.is_alive())
-            self.assertRaisesRegex(ApiError, "password", as_released.result)
+            until(lambda: not strict.is_alive())
+            self.assertRaisesRegex(ApiError, "password", strict.result)
             self.assertRaisesRegex(ApiError, "password", follow, clients[0].mirror("a"), keep_going=True)  # it has had no state
             until(lambda: all(wait.call_count > 14 for wait in waits) or not all(loop.is_alive() for loop in loops))
             self.assertLessEqual(max(wait.call_count for wait in waits), 10 + 4 * (time.monotonic() - began))

@@ -3,9 +3,9 @@
 import asyncio
 import unittest
 
-from libetcd_client import AsyncClient, LeaseLost, Locked
+from libetcd_client import AsyncClient, Locked
 
-from tests.cluster import Call, endpoints
+from tests.cluster import endpoints
 from tests.v3.support import WAIT, V3Test
 
 
@@ -18,33 +18,6 @@ class Blocking(V3Test):
             self.assertEqual(b"0", self.client.lock_holder("job").value)
             self.assertRaises(Locked, self.client.try_lock, "job")
             self.assertRaises(Locked, session.try_lock, "job", shared="false")
-
-    def test_a_writer_waits_for_readers_and_holds_back_a_later_one(self) -> None:
-        first, second = (self.client.lock("job", shared=True, timeout=WAIT) for _ in range(2))
-        writer = Call(self.client.lock, "job", "writer")
-        self.until_queued(3)
-        with self.client.session() as session:
-            for owner in self.client, session:
-                with self.assertRaises(Locked) as raised:
-                    owner.try_lock("job", shared=True)
-                self.assertEqual(b"writer", raised.exception.kv.value)
-        later = Call(self.client.lock, "job", shared=True)
-        self.until_queued(4)
-        first.release()
-        self.assertTrue(writer.is_alive())
-        second.release()
-        with writer.result():
-            self.assertTrue(later.is_alive())
-        self.assertTrue(later.result().is_held)
-
-    def test_the_writes_of_each_reader_are_fenced(self) -> None:
-        with self.client.lock("job", shared=True) as kept:
-            lost = self.client.try_lock("job", shared=True)
-            self.kv.put("a", "1", lock=lost)
-            self.kv.delete(lost.key)
-            self.assertTrue(lost.wait_lost(WAIT))
-            self.assertRaises(LeaseLost, self.kv.put, "a", "2", lock=lost)
-            self.assertEqual(b"1", self.kv.put("a", "3", lock=kept, prev_kv=True).value)
 
     def test_the_hook_and_the_metrics_name_readers_as_they_name_writers(self) -> None:
         for shared in False, True:

@@ -12,7 +12,6 @@ from pathlib import Path
 from typing import Any, Optional, Union
 from urllib.parse import urlsplit
 
-from ..._arguments import says_none
 from ...errors import InvalidArgument
 
 File = Union[str, os.PathLike[str]]
@@ -81,7 +80,7 @@ def parse_endpoints(hosts: str | Iterable[str], port: int | str, credentials: Cr
     grpc_options = dict(options or ())
     endpoints = []
     for name in names:
-        scheme, host, own_port = _split(name.strip())
+        scheme, host, own_port = _split(name)
         secure = scheme == "https" if scheme else credentials.ca is not None
         if not secure and credentials != Credentials():
             advice = "write https://" if scheme else "pass ca_cert too, or write https:// to trust the system's authorities"
@@ -130,8 +129,8 @@ def _settings_of(credentials: Credentials | None, options: dict[str, Any]) -> di
     settings: dict[str, Any] = {}
     if credentials is not None:
         settings.update(ca_pem=credentials.ca, key_pem=credentials.key, cert_pem=credentials.certificate)
-        # The library would take an empty file for an unset one, and trust the system's CAs.
-        if empty := [name for name, pem in settings.items() if says_none(pem)]:
+        # The library would take an empty text for a setting that was left out.
+        if empty := [name for name, pem in settings.items() if pem == b""]:
             raise InvalidArgument(f"{empty[0]}: its file is empty; give a file with PEM text")
         settings["server_name"] = options.get("grpc.ssl_target_name_override") or options.get("grpc.default_authority")
     if (limit := options.get("grpc.max_receive_message_length")) is not None:

@@ -42,7 +42,7 @@ def test_only_the_variable_lets_a_set_be_sent_again(v3_side, monkeypatch):
 
 
 def test_an_argument_wins_even_if_it_equals_the_default(v3_side, monkeypatch):
-    monkeypatch.setenv(VARIABLE, f"endpoints=['127.0.0.1:{v3_side.address[1]}'];request_timeout=1m30.5s")
+    monkeypatch.setenv(VARIABLE, f"endpoints=127.0.0.1:{v3_side.address[1]};request_timeout=1m30.5s")
     client = etcd.Client()
     assert (client.base_uri, client.read_timeout) == (v3_side.server.url, 90.5)
     assert client.write(v3_side.key, "a").value == "a"

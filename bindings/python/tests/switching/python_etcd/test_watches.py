@@ -191,7 +191,7 @@ def test_a_forked_child_and_its_parent_both_go_on(layer_side):
     assert client.watch(key, index=second).value == "b"
 
 
-@pytest.mark.parametrize(("chosen", "action", "warnings"), [("", "create", 1), ("false", "create", 0), (" True", "set", 0)])
+@pytest.mark.parametrize(("chosen", "action", "warnings"), [("", "create", 1), ("false", "create", 0), ("True", "set", 0)])
 def test_a_variable_decides_the_action_of_a_new_key_over_v3(v3_side, monkeypatch, caplog, chosen, action, warnings):
     monkeypatch.setenv("ETCD_NEW_KEYS_AS_SET", chosen)
     monkeypatch.setattr(_new_keys.NewKeys, "_has_warned", False)

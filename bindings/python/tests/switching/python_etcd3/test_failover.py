@@ -53,7 +53,7 @@ def test_a_call_fails_only_when_every_endpoint_has(etcd_server, etcd_url, failov
         ("a", ["http://a:7"]),
         (ip_address("127.0.0.1"), ["http://127.0.0.1:7"]),
         ([ip_address("::1")], ["http://[::1]:7"]),
-        ("a, b:8", ["http://a:7", "http://b:8"]),
+        ("a,b:8", ["http://a:7", "http://b:8"]),
         (("https://a:8/", "https://b"), ["https://a:8", "https://b:7"]),
         ("::1,[::2],[::3]:8", ["http://[::1]:7", "http://[::2]:7", "http://[::3]:8"]),
         ("ipv4:127.0.0.1:8,127.0.0.2", ["http://127.0.0.1:8", "http://127.0.0.2:7"]),
@@ -67,7 +67,7 @@ def test_the_forms_of_host(host, urls):
         assert [endpoint.url for endpoint in client.endpoints.values()] == urls
 
 
-@pytest.mark.parametrize("host", ["", "a,", [], "http://user:secret@a", "a/v3", "http://a,https://b"])
+@pytest.mark.parametrize("host", ["", "a,", "a, b", [], "http://user:secret@a", "a/v3", "http://a,https://b"])
 def test_a_wrong_host(host):
     with pytest.raises(ValueError, match="address|no endpoint|differ") as refusal:
         etcd3.client(host)

@@ -5,7 +5,7 @@ import subprocess
 
 import grpc
 import pytest
-from libetcd_client import Client
+from libetcd_client import Client, InvalidArgument
 
 from .outcomes import outcome
 from .packages import layer
@@ -100,6 +100,12 @@ def test_a_key_in_one_file_with_its_certificate_is_not_shown(pem, tmp_path):
     both = tmp_path / "both.pem"
     both.write_bytes((pem / "client.crt").read_bytes() + (pem / "client.key").read_bytes())
     assert "PRIVATE" not in repr(layer.MultiEndpointEtcd3Client.get_secure_creds(both, both, both))
+
+
+def test_an_empty_file_is_refused(tmp_path):
+    (tmp_path / "ca.pem").touch()
+    with pytest.raises(InvalidArgument, match="its file is empty"):
+        layer.client("127.0.0.1", 1, ca_cert=tmp_path / "ca.pem")
 
 
 def test_a_login_may_be_bytes(log_in):
