@@ -133,8 +133,8 @@ pub unsafe extern "C" fn etcd_kv_watcher_ready_async(
 /// that follows that of etcd_kv_watcher_options_set_after_revision.
 ///
 /// ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION, ETCD_ERR_CLOSED, ETCD_ERR_FORKED and ETCD_ERR_PANIC are final: every
-/// later call returns the same error. After any other error, the next call continues at the same position,
-/// after a pause of up to 3 seconds. etcd_error_is_transient tells whether waiting can cure the error.
+/// later call returns the same error, unless its context has ended. After any other error, the next call continues at the
+/// same position, after a pause of up to 3 seconds. etcd_error_is_transient tells whether waiting can cure the error.
 ///
 /// ETCD_ERR_API: etcd refused the watch or the login, or the history is lost and the watcher has no
 /// etcd_kv_watcher_options_set_state. After ETCD_API_COMPACTED, etcd_error_api_index is the last revision that is lost,
