@@ -709,9 +709,9 @@ etcd_status etcd_config_set_credentials(struct etcd_config *config,
 
 /**
  * Sets a token that the client uses over v3 in place of a login, such as a JSON web token for an etcd that has only
- * the public key. It wins over a user name and password, but etcd_config_set_credentials removes it. NULL or empty
- * means no token. It goes only where credentials go, and is never logged. It is not sent over v2, which refuses such a client while
- * its authentication is enabled.
+ * the public key. It wins over a user name and password, but etcd_config_set_credentials removes it. NULL means no
+ * credentials, and an empty token changes nothing. It goes only where credentials go, and is never logged. It is not sent
+ * over v2, which refuses such a client while its authentication is enabled.
  *
  * The client cannot renew it. etcd refuses it when it has expired (ETCD_API_INVALID_AUTH_TOKEN), and after any change
  * of users or roles (ETCD_API_AUTH_OLD_REVISION); the keys API reports ETCD_API_UNAUTHORIZED. Calls and new or
@@ -993,8 +993,8 @@ etcd_status etcd_config_set_resend_sets(struct etcd_config *config,
  *
  * A flag is true, false, yes, no, on, off, 1 or 0. A duration needs a unit, as in 500ms or 1m30s. Letter case does not matter
  * in a name, a word or a unit. Nothing is trimmed: a value with spaces, quotes or a line end around it, a trailing comma
- * or a comment is refused. But those are part of a user name, password, token, namespace, prefix or path, and the client
- * logs a warning.
+ * or a comment is refused. But those are part of a user name, password, namespace, v3_root, keys_prefix or path,
+ * and the client logs a warning.
  *
  * Different settings may come in any order, because etcd_client_new combines them. A token wins over a user name.
  *
@@ -1106,8 +1106,8 @@ etcd_status etcd_config_read_env(struct etcd_config *config,
 /**
  * Like etcd_config_read_env, but keeps every setting that the program has set, and does not read its variable or flag.
  * Call it after the setters. It completes pairs: a key from ETCDCTL_KEY goes with the setting cert_file, and a password
- * from ETCDCTL_PASSWORD with username. An empty cert_file or key_file hides its variable. `flags` may be NULL. An empty
- * one, such as "--cert=", hides its variable too.
+ * from ETCDCTL_PASSWORD with username. An empty cert_file, key_file or insecure_skip_verify hides its variable. `flags`
+ * may be NULL. An empty one, such as "--cert=", hides its variable too.
  *
  * Statuses as for etcd_config_read_env.
  */

@@ -258,9 +258,12 @@ impl Source<'_> {
     fn variable(&self, name: &str) -> Result<Option<Given>> {
         let Some(value) = non_empty(name, (self.lookup)(name))? else { return Ok(None) };
         // A password may have any character.
-        if name != "ETCDCTL_PASSWORD" && !(name == "ETCDCTL_USER" && value.contains(':')) {
-            text::refuse_decoration(name, &value)?;
-        }
+        let before_password = match name {
+            "ETCDCTL_PASSWORD" => "",
+            "ETCDCTL_USER" => value.split_once(':').map_or(&*value, |(user, _)| user),
+            _ => &value,
+        };
+        text::refuse_decoration(name, before_password)?;
         Ok(Some(Given { name: name.to_owned(), value }))
     }
 }

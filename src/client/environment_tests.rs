@@ -128,6 +128,7 @@ fn a_bad_value_names_its_variable_and_shows_no_password() {
         ("ETCDCTL_KEY", "key.pem"),
         ("ETCDCTL_USER", "hush-hush"),
         ("ETCDCTL_USER", ":hush-hush"),
+        ("ETCDCTL_USER", "\"ann:hush-hush\""),
     ] {
         let error = read_from(&[(name, value)], &[]).err().expect(value);
         assert!(error.message().starts_with(&format!("{name}: ")) && !error.message().contains("hush"), "{error}");
@@ -163,6 +164,13 @@ fn filling_reads_no_variable_of_a_setting_that_was_set_and_completes_a_login() {
     let variables = [("ETCDCTL_USER", "bob"), ("ETCDCTL_PASSWORD", "b")];
     assert!(filled(&[("username", "ann")], &variables).credentials == Some(Credentials::new("ann", "b")));
     assert!(filled(&[("password", "a")], &variables).credentials == Some(Credentials::new("bob", "a")));
+}
+
+#[test]
+fn an_empty_setting_does_not_let_a_variable_turn_verification_off() {
+    let set = [("endpoints", "https://a:1"), ("insecure_skip_verify", "")];
+    let config = filled(&set, &[("ETCDCTL_INSECURE_SKIP_TLS_VERIFY", "true")]);
+    assert_eq!(config.tls.shown("insecure_skip_verify"), "false");
 }
 
 #[test]

@@ -354,10 +354,12 @@ impl Config {
         Ok(())
     }
 
-    /// An empty token means none.
+    /// An empty token is what an unset variable gives, and must not end a login.
     pub fn set_token(&mut self, text: &str) -> Result<()> {
-        self.given.token = token(text)?;
-        self.given.fallback_token = None;
+        if let Some(token) = token(text)? {
+            self.given.token = Some(token);
+            self.given.fallback_token = None;
+        }
         Ok(())
     }
 

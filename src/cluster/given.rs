@@ -46,6 +46,13 @@ impl Given {
         self.token.clone().or(login)
     }
 
+    pub fn forget_credentials(&mut self) {
+        self.username = None;
+        self.password = None;
+        self.token = None;
+        self.fallback_token = None;
+    }
+
     /// For a setter that replaces the whole client certificate.
     pub fn forget_certificate(&mut self) {
         (self.cert_file, self.key_file, self.cert_pem, self.key_pem) = Default::default();

@@ -17,6 +17,7 @@ pub fn decoration(text: &str) -> Option<&'static str> {
         _ if text.trim() != text => Some("begins or ends with a space"),
         _ if text.starts_with('\u{feff}') => Some("begins with a byte order mark"),
         _ if text.starts_with(QUOTES) && text.ends_with(QUOTES) => Some("has quotes around it"),
+        _ if text.starts_with(QUOTES) => Some("begins with a quote"),
         _ if text.ends_with(',') => Some("ends with a comma"),
         _ if has_comment(text) => Some("has a comment (#)"),
         _ => None,

@@ -64,7 +64,7 @@ pub struct Proxies {
     plain: Option<Proxy>,
     encrypted: Option<Proxy>,
     exceptions: NoProxy,
-    /// Whether NO_PROXY has quotes, comments or lines, so that an entry may fail to match its host.
+    /// Whether NO_PROXY has quotes, comments or lines, so that its entries may be others than were meant.
     has_unclear_exceptions: bool,
     is_from_environment: bool,
 }
@@ -138,7 +138,7 @@ impl Proxies {
     pub fn via(&self, origin: &Origin) -> Result<Option<Via>> {
         let proxy = if origin.scheme.is_encrypted() { &self.encrypted } else { &self.plain };
         let (Some(proxy), Address::Tcp { host, port }) = (proxy, &origin.address) else { return Ok(None) };
-        if is_loopback(host) || self.exceptions.matches(host, *port) {
+        if is_loopback(host) {
             return Ok(None);
         }
         if self.has_unclear_exceptions {
@@ -147,6 +147,9 @@ impl Proxies {
                  its entries, with commas between them"
             );
             return Err(Error::new(Status::Unsupported, text).at(&origin.to_string()));
+        }
+        if self.exceptions.matches(host, *port) {
+            return Ok(None);
         }
         match proxy {
             Proxy::Http(via) => Ok(Some(via.clone())),
@@ -440,7 +443,9 @@ mod tests {
         ] {
             assert_eq!(via(variables, endpoint), expected, "{variables:?}: {endpoint}");
         }
-        for unclear in ["\"etcd.example\"", "b, # ours\netcd.example", "etcd.example # ours"] {
+        for unclear in
+            ["\"etcd.example\"", "b, # ours\netcd.example", "etcd.example # ours", "b # once: c,etcd.example"]
+        {
             let refused = via(&[("HTTP_PROXY", "http://a:1"), ("NO_PROXY", unclear)], plain).expect_err(unclear);
             assert!(refused.contains("NO_PROXY has quotes"), "{refused}");
         }

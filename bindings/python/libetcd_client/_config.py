@@ -138,7 +138,7 @@ def _scalar(name: str, kind: str, value: float) -> bytes:
     if value is True and name in OPTIONAL:
         cure = f"give {OPTIONAL[name]}"
     elif isinstance(value, bool) and kind in ("path", "pem"):
-        cure = "leave it out if there is none"
+        cure = "leave it out, or give an empty cert_file to decline the certificate of the environment"
     else:
         cure = "put it in quotes"
     raise TypeError(f"{name}: has to be a str, not {type(value).__name__}; {cure}")

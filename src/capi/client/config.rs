@@ -123,9 +123,9 @@ pub unsafe extern "C" fn etcd_config_set_credentials(
 }
 
 /// Sets a token that the client uses over v3 in place of a login, such as a JSON web token for an etcd that has only
-/// the public key. It wins over a user name and password, but etcd_config_set_credentials removes it. NULL or empty
-/// means no token. It goes only where credentials go, and is never logged. It is not sent over v2, which refuses such a client while
-/// its authentication is enabled.
+/// the public key. It wins over a user name and password, but etcd_config_set_credentials removes it. NULL means no
+/// credentials, and an empty token changes nothing. It goes only where credentials go, and is never logged. It is not sent
+/// over v2, which refuses such a client while its authentication is enabled.
 ///
 /// The client cannot renew it. etcd refuses it when it has expired (ETCD_API_INVALID_AUTH_TOKEN), and after any change
 /// of users or roles (ETCD_API_AUTH_OLD_REVISION); the keys API reports ETCD_API_UNAUTHORIZED. Calls and new or
@@ -135,7 +135,13 @@ pub unsafe extern "C" fn etcd_config_set_credentials(
 /// etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_token(config: *mut etcd_config, token: *const c_char) -> etcd_status {
-    let body = |config: &mut Config| config.set_token(strings::optional_text("token", token)?.unwrap_or_default());
+    let body = |config: &mut Config| {
+        match strings::optional_text("token", token)? {
+            Some(token) => config.set_token(token)?,
+            None => config.given.forget_credentials(),
+        }
+        Ok(())
+    };
     change_critical(config, Setting::Credentials, body)
 }
 

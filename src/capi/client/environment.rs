@@ -48,8 +48,8 @@ pub unsafe extern "C" fn etcd_config_read_env(
 
 /// Like etcd_config_read_env, but keeps every setting that the program has set, and does not read its variable or flag.
 /// Call it after the setters. It completes pairs: a key from ETCDCTL_KEY goes with the setting cert_file, and a password
-/// from ETCDCTL_PASSWORD with username. An empty cert_file or key_file hides its variable. `flags` may be NULL. An empty
-/// one, such as "--cert=", hides its variable too.
+/// from ETCDCTL_PASSWORD with username. An empty cert_file, key_file or insecure_skip_verify hides its variable. `flags`
+/// may be NULL. An empty one, such as "--cert=", hides its variable too.
 ///
 /// Statuses as for etcd_config_read_env.
 #[unsafe(no_mangle)]

@@ -16,8 +16,8 @@ use crate::ffi::{out, strings};
 ///
 /// A flag is true, false, yes, no, on, off, 1 or 0. A duration needs a unit, as in 500ms or 1m30s. Letter case does not matter
 /// in a name, a word or a unit. Nothing is trimmed: a value with spaces, quotes or a line end around it, a trailing comma
-/// or a comment is refused. But those are part of a user name, password, token, namespace, prefix or path, and the client
-/// logs a warning.
+/// or a comment is refused. But those are part of a user name, password, namespace, v3_root, keys_prefix or path,
+/// and the client logs a warning.
 ///
 /// Different settings may come in any order, because etcd_client_new combines them. A token wins over a user name.
 ///

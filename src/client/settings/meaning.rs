@@ -29,9 +29,9 @@ pub enum Meaning {
 
 pub fn of(row: &Row, value: &Value<'_>) -> Result<Meaning> {
     let Ok(text) = str::from_utf8(value.bytes) else { return Ok(Meaning::AsWritten) };
-    // Receipts would be stored below a word for false that is not recognized.
     let is_word = !row.is_verbatim() && !matches!(row.kind, Kind::Pem | Kind::Headers);
-    if is_word || row.name == "receipts" {
+    // A word for false that is not recognized would become a token, or the prefix of receipts.
+    if is_word || matches!(row.name, "receipts" | "token") {
         text::refuse_decoration(row.name, text)?;
     }
     Ok(match row.kind {

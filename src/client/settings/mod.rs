@@ -89,8 +89,8 @@ fn decoded(row: &Row, encoded: &[u8]) -> Result<Vec<u8>> {
 
 fn leave_out_tls(config: &mut Config, row: &Row) {
     config.tls.leave_out(row.name);
-    // A program that leaves out its certificate must not act as the user of the one in the environment.
-    if matches!(row.name, "cert_file" | "key_file") {
+    // The variables of these would give the program another identity, or turn its checks off.
+    if matches!(row.name, "cert_file" | "key_file" | "insecure_skip_verify") {
         config.given.record(row.name, None);
     } else {
         config.given.forget(row.name);

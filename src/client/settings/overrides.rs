@@ -69,6 +69,10 @@ fn checked(text: &str) -> Result<Vec<Override>> {
             Some(_) => Meaning::AsWritten,
             None => meaning::of(row, &Value { name: row.name, accepts: row.accepts, bytes: value.as_bytes() })?,
         };
+        // The replacements pass on the decoded value, under the plain name.
+        if plain_name != written_name && meaning != Meaning::AsWritten {
+            return Err(refusal(row.name, "is encoded, but is empty or a word for false; choose another value"));
+        }
         if matches!(meaning, Meaning::Default | Meaning::NoTls) {
             // The replacement's own default stays.
             all.retain(|earlier| earlier.name != row.name || matches!(row.kind, Kind::Path | Kind::Pem));
@@ -166,7 +170,7 @@ fn unknown(error: &Error, name: &str, open_secret: Option<&str>) -> Error {
         Some(secret) => format!(
             "the pair after {secret} names no setting; {nearest}; if its value has a semicolon, write {secret}{ENCODED}= and percent-encode it"
         ),
-        None => format!("{why}; write name=value, without quotes or comments"),
+        None => format!("{why}; write name=value, without quotes, comments or a byte order mark"),
     })
 }
 

@@ -234,7 +234,7 @@ pub const ROWS: &[Row] = &[
         subject: "Authentication",
         kind: Kind::Secret,
         help: "A token that was issued elsewhere, in place of the login. It works only over v3, and the client cannot renew it.",
-        accepts: "visible ASCII characters, or empty for none",
+        accepts: "visible ASCII characters; an empty one changes nothing",
         default: "none",
         example: "a.b.c",
         variables: "ETCDCTL_AUTH_JWT_TOKEN",

@@ -49,7 +49,7 @@ fn letter_case_and_hyphens_do_not_matter() {
 #[test]
 fn what_a_file_leaves_around_a_value_is_refused_with_its_name() {
     let words = ROWS.iter().filter(|row| !row.is_verbatim() && !matches!(row.kind, Kind::Pem | Kind::Headers));
-    for (name, value) in words.map(|row| (row.name, row.example)).chain([("receipts", "off")]) {
+    for (name, value) in words.map(|row| (row.name, row.example)).chain([("receipts", "off"), ("token", "none")]) {
         let padded = [format!(" {value}"), format!("{value}\r"), format!("\u{feff}{value}"), " ".to_owned()];
         let marked = [format!("'{value}'"), format!("\"{value}\","), format!("{value},"), format!("{value} # why")];
         for typed in padded.iter().chain(&marked) {
@@ -89,7 +89,7 @@ fn the_order_of_a_login_and_a_token_does_not_matter() {
             settings.reverse();
         }
     }
-    assert!(completed(&[("token", "a.b"), ("token", "")]).is_none());
+    assert!(completed(&[("token", "a.b"), ("token", "")]) == Some(Credentials::from_token("a.b")));
 }
 
 #[test]
@@ -201,7 +201,7 @@ fn a_description_is_read_back_unless_it_hides_a_secret() {
 fn a_path_may_begin_at_home_and_the_advice_about_pem_is_whole() {
     let home = std::env::home_dir().expect("a home directory");
     assert!(with(&[("ca_file", "~/ca.pem")]).tls.ca_files().eq([&home.join("ca.pem")]));
-    assert!(refusal("ca_pem", "MIIBkTCC+".repeat(100).as_bytes()).contains("'-----BEGIN CERTIFICATE-----', as"));
+    assert!(refusal("ca_pem", "MIIBkTCC+".repeat(100).as_bytes()).contains("'-----BEGIN CERTIFICATE-----' at"));
 }
 
 #[test]

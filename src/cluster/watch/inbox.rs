@@ -204,9 +204,8 @@ impl<T> Contents<T> {
 
     /// Passes the oldest item to `receive`, and returns what that has left of it. The item stays if `receive` fails.
     pub fn take(&mut self, receive: Receive<'_, T>) -> Result<Queued<T>> {
-        match self.items.front_mut() {
-            Some(oldest) => receive(&mut oldest.item)?,
-            None => self.failure.as_mut().map_or(Ok(()), Failure::report)?,
+        if let Some(oldest) = self.items.front_mut() {
+            receive(&mut oldest.item)?;
         }
         let taken = self.items.pop_front().ok_or_else(|| Error::new(Status::Internal, "a watcher has no event"))?;
         self.weight = self.weight.saturating_sub(taken.weight);

@@ -96,7 +96,7 @@ impl StoreError {
 pub fn with_limit_advice(refusal: Refusal, endpoint: &Endpoint, tree_key: &TreeKey) -> Error {
     let advice: Cow<'_, str> = if RefusalCode::TooManyOps.is(&refusal) {
         let depth = tree_key.depth();
-        format!("the key lies in {depth} directories; etcd takes some 62, unless its --max-txn-ops allows more").into()
+        format!("the key lies in {depth} directories; etcd takes some 60, unless its --max-txn-ops allows more").into()
     } else if let Some(advice) = refusal::size_advice(&refusal) {
         advice.into()
     } else if refusal.message.contains("request is too large") {

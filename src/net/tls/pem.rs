@@ -14,7 +14,7 @@ const BEGIN: &str = "-----BEGIN ";
 const BEGIN_ENCRYPTED: &str = "-----BEGIN ENCRYPTED PRIVATE KEY-----";
 const END: &str = "-----END ";
 
-const NO_CERTIFICATE: &str = "holds no certificate; it must be PEM text in UTF-8, with a line '-----BEGIN CERTIFICATE-----', as openssl x509 writes it";
+const NO_CERTIFICATE: &str = "holds no certificate; it must be PEM text in UTF-8, with '-----BEGIN CERTIFICATE-----' at the very start of a line";
 const NO_KEY: &str =
     "holds no private key; it must be PEM text in UTF-8 (PKCS#1, SEC1 or PKCS#8), as openssl pkey writes it";
 /// In place of the parser's own error, which quotes the input.
@@ -24,8 +24,11 @@ const MALFORMED: &str = "is not valid PEM; '-----BEGIN ...-----' and '-----END .
 pub(super) fn certificates(text: &[u8]) -> Result<Vec<CertificateDer<'static>>, &'static str> {
     let text = without_byte_order_marks(text);
     // The parser would pass over these, and take the rest of a bundle.
-    if text.contains("-----BEGIN TRUSTED CERTIFICATE") || text.contains("-----BEGIN X509 CERTIFICATE") {
-        return Err("has a certificate with a label of OpenSSL's own; convert it with openssl x509 -in FILE -out NEW");
+    if text.lines().any(|line| line.starts_with("-----BEGIN TRUSTED CERT") || line.starts_with("-----BEGIN X509 CERT"))
+    {
+        return Err(
+            "has a certificate with a label of OpenSSL's own; convert it with openssl x509, which takes one certificate at a time",
+        );
     }
     let found: Vec<_> =
         CertificateDer::pem_slice_iter(text.as_bytes()).collect::<Result<_, _>>().map_err(|_| MALFORMED)?;

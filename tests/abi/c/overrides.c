@@ -64,7 +64,9 @@ static void test_a_bad_pair_is_named_without_a_secret(void)
     refuses("v3_root= # none", "v3_root: has a comment");
     refuses("v3_root=/app,\nprotocol=v3", "v3_root: ends with a comma");
     refuses("'v3_root=/app'", "without quotes");
-    refuses("# off; v3_root=/app", "or comments");
+    refuses("# off; v3_root=/app", "comments");
+    refuses("token=false,", "token: ends with a comma");
+    refuses("receipts.encoded=no", "receipts: is encoded");
     refuses("endpoints=http://ann:hush;hush@a:1", "endpoints: must be");
     refuses("endpoints=http://ann:hush@a:1", "endpoints: has a login");
     refuses("endpoints=http://a:1/v2/keys", "endpoints: must not");

@@ -6,7 +6,7 @@ use etcd_test_harness::{Context, Failure, Future};
 
 use super::watchers::{cancelled, created, in_tree, puts, serving, unchecked, watch, watch_tree};
 use crate::member::Protocol::V3;
-use crate::watching::PATIENCE_MS;
+use crate::watching::{PATIENCE_MS, next};
 
 fn ready(future: Future) -> Future {
     assert_eq!(future.wait(PATIENCE_MS), ETCD_OK);
@@ -54,6 +54,15 @@ fn in_the_keys_api_an_untaken_future_keeps_its_event() {
     let watcher = watch_tree(&server);
     let futures = [(); 2].map(|()| ready(watcher.next_async()));
     assert_eq!(futures.map(|future| future.take().expect("an event").index), [11, 12]);
+}
+
+#[test]
+fn a_blocking_call_gets_the_event_of_an_untaken_future() {
+    let server = serving(vec![vec![created(10), in_tree(puts(&[11]))]]);
+    let watcher = watch_tree(&server);
+    let future = ready(watcher.next_async());
+    assert_eq!(next(&watcher).index, 11);
+    assert_eq!(status(future.take()), ETCD_ERR_ALREADY_TAKEN);
 }
 
 #[test]

@@ -83,9 +83,9 @@ module EtcdClient
 
       def cure(kind, name, value)
         return "give #{OPTIONAL[name]}" if value == true && OPTIONAL.key?(name)
-        return "leave it out if there is none" if !value.is_a?(Numeric) && %i[path pem].include?(kind)
+        return "put it in quotes" if value.is_a?(Numeric) || !%i[path pem].include?(kind)
 
-        "put it in quotes"
+        "leave it out, or give an empty cert_file to decline the certificate of the environment"
       end
 
       def pass(config, name, text)
