@@ -87,7 +87,7 @@ ETCDCTL_USER='' ETCDCTL_AUTH_JWT_TOKEN=$(token_of root 'a b') etcdc ctl get k --
 ETCDCTL_AUTH_JWT_TOKEN=stale.1 etcdc ctl --user 'root:a b' get k --print-value-only; expect_out v
 etcdc ctl --auth-jwt-token secret.1 --debug get k; expect_code 1; expect_err_has "etcdserver: invalid auth token"
 [[ $err != *secret.1* ]] || fail "the message has the token"
-etcdc ctl --auth-jwt-token $'secret.1\r' get k; expect_code 128; expect_err_has "--auth-jwt-token"; expect_err_has "line break"
+etcdc ctl --auth-jwt-token $'secret.1\r' get k; expect_code 128; expect_err_has "--auth-jwt-token"; expect_err_has "carriage return"
 ETCDCTL_USER='' ETCDCTL_AUTH_JWT_TOKEN=$(token_of root 'a b') etcdc ctl --auth-jwt-token '' get k; expect_code 1
 
 # A password is sent as it is, and a refusal says what is suspicious about it.
