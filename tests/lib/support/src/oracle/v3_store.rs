@@ -82,7 +82,12 @@ impl V3Store {
     /// Removes all keys and leases.
     pub fn clear(&self) {
         self.ask("/v3/kv/deleterange", &every_key());
-        self.leases().into_iter().for_each(|lease| self.revoke(lease));
+        for lease in self.leases() {
+            let request = json!({ "ID": lease.to_string() });
+            let revoked = Gateway::enter(&self.0).and_then(|gateway| gateway.ask("/v3/lease/revoke", &request));
+            // A client that the last test has freed may be revoking its lease at the same time.
+            assert!(revoked.is_ok() || !self.leases().contains(&lease), "lease {lease:x} cannot be revoked");
+        }
     }
 
     /// Returns the id of a new lease of an hour.
