@@ -129,7 +129,7 @@ mod tests {
     fn reads_refusals_and_failures_without_a_fault_are_lost() {
         let failures = [
             call(0, Kind::QuorumGet, 5, Some(true)),
-            call(1, Kind::Set, 5, Some(true)),
+            call(1, Kind::Get, 5, Some(true)),
             call(2, Kind::Swap, 5, Some(false)),
             call(3, Kind::Delete, -5000, Some(true)),
         ];

@@ -28,7 +28,7 @@ pub(crate) enum Kind {
 impl Kind {
     /// Whether doing it twice is not the same as doing it once.
     pub(crate) fn is_one_shot(self) -> bool {
-        matches!(self, Kind::Create | Kind::Delete | Kind::Swap)
+        matches!(self, Kind::Set | Kind::Create | Kind::Delete | Kind::Swap)
     }
 }
 
