@@ -139,7 +139,8 @@ fn a_bad_value_names_its_variable_and_shows_no_password() {
 
 #[test]
 fn a_token_displaces_no_login() {
-    let (token, ann) = (("ETCDCTL_AUTH_JWT_TOKEN", "a.b"), Some(Credentials::new("ann", "p")));
+    let token = ("ETCDCTL_AUTH_JWT_TOKEN", "a.b");
+    let ann = Some(Credentials::new("ann", "p"));
     let alone = read_from(&[token], &[]).unwrap().credentials.unwrap();
     assert_eq!((alone.token(), alone.authorization()), (Some("a.b"), ""));
     let mut with_certificate = Config::default();
