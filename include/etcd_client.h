@@ -3255,7 +3255,7 @@ extern "C" {
  * Without an id, the call outlasts an election or the death of a member, and grants one lease. With one, a request that
  * may have reached etcd is not sent again: see etcd_error_outcome.
  *
- * ETCD_ERR_INVALID_ARGUMENT: client is NULL, ttl_ms is not positive, or this client has resent a revoke of that id.
+ * ETCD_ERR_INVALID_ARGUMENT: client is NULL, ttl_ms is not positive, or a revoke of that id by this client has got no answer.
  * ETCD_ERR_API: etcd refused the request, for example with ETCD_API_LEASE_EXISTS or ETCD_API_LEASE_TTL_TOO_LARGE.
  * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended.
  * ETCD_ERR_CLUSTER: no endpoint returned a usable response.
@@ -3284,8 +3284,9 @@ struct etcd_future *etcd_lease_grant_async(struct etcd_client *client,
 /**
  * Ends a lease and deletes its keys. The context, threads and other statuses are as for etcd_lease_grant.
  *
- * A request that gets no answer is sent again, and the call then succeeds if the lease is gone. The first copy can still
- * arrive later, so this client then refuses to grant the same id again. Other clients should not grant it either.
+ * A request that gets no answer is sent again, and the call then succeeds if the lease is gone. A copy without an answer
+ * can still arrive later, so this client then refuses to grant the same id again. Other clients should not grant it
+ * either.
  *
  * ETCD_ERR_API with ETCD_API_LEASE_NOT_FOUND: the lease does not exist.
  */

@@ -1,12 +1,12 @@
 //! The entry point of the v3 API: every call over gRPC starts at `Api`, which hands its attempts to the failover.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use super::endpoint_attempt::{AttemptError, EndpointAttempt};
 use super::features::Feature;
+use super::lease::OpenRevokes;
 use super::lease::registry::Leases;
 use super::lock_turns::Locks;
 use super::logins::Logins;
@@ -46,8 +46,7 @@ pub struct State {
     pub logins: Logins,
     /// The leases that share the client's keep-alive stream.
     pub leases: Leases,
-    /// The leases that a resent revoke has ended. Its first copy may still be on its way.
-    pub revokes_in_flight: Mutex<BTreeSet<i64>>,
+    pub open_revokes: OpenRevokes,
     pub locks: Arc<Locks>,
     pub receipts: Receipts,
     pub server_limits: ServerLimits,

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Failure, KvPut, Response, Set};
+use etcd_test_harness::{Client, Config, Context, Failure, KvPut, Response, Set};
 use etcd_test_support::relay::{Fault, Mode};
 use etcd_test_support::{EtcdCluster, EtcdServer, Gate, Relay, wait_until};
 
@@ -150,6 +150,23 @@ fn a_late_copy_of_a_revoke_finds_no_new_lease_with_its_id() {
     client.lease_grant(None, 600_000, 43).expect("another id");
     client.lease_revoke(None, 43).expect("a revoke");
     client.lease_grant(None, 600_000, 43).expect("no copy is under way");
+}
+
+#[test]
+fn a_revoke_that_has_timed_out_finds_no_new_lease_with_its_id() {
+    let server = EtcdServer::builder().plain().start();
+    let relay = Relay::to(server.endpoint());
+    let client = Client::of(&relay.endpoint());
+    client.lease_grant(None, 600_000, 42).expect("a lease");
+    relay.break_next("LeaseRevoke", Fault::Hold(Gate::new()));
+    let failure = client.lease_revoke(Some(&Context::with_timeout_ms(200)), 42).expect_err("no time for a second copy");
+    assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED, "{failure:?}");
+    Client::of(&server.endpoint()).lease_revoke(None, 42).expect("a revoke");
+    let failure = client.lease_grant(None, 600_000, 42).expect_err("the first revoke would end that lease");
+    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_INVALID_ARGUMENT, ETCD_NOT_APPLIED), "{failure:?}");
+
+    client.lease_revoke(None, 43).expect_err("no such lease");
+    client.lease_grant(None, 600_000, 43).expect("no revoke is under way");
 }
 
 #[test]

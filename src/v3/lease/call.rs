@@ -1,5 +1,6 @@
 //! The single calls about leases: grant, revoke, keep alive once, inspect and list.
 
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
@@ -11,6 +12,7 @@ use crate::cluster::policy::{Policy, Source};
 use crate::common::error::{self, Effect, Error, Outcome};
 use crate::common::memory;
 use crate::common::memory::SmallAllocations;
+use crate::common::mutex::Mutex;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::grpc::message::encode;
@@ -54,33 +56,54 @@ impl Api {
             match call {
                 LeaseCall::Revoke(id) => api.revoke(id).await,
                 LeaseCall::GrantRandom { .. } => Ok(api.run_guarded(&call).await?.response),
-                LeaseCall::Grant { id, .. } if api.state.revokes_in_flight.lock().contains(&id) => {
-                    Err(revoke_in_flight(id))
-                }
+                LeaseCall::Grant { id, .. } if api.state.open_revokes.contains(id) => Err(revoke_in_flight(id)),
                 _ => api.run(&call).await,
             }
         })
     }
 
     async fn revoke(&self, id: i64) -> error::Result<Value> {
-        let earlier_copies = match self.run_guarded(&LeaseCall::Revoke(id)).await {
-            Ok(answered) => answered.outcome,
-            // An earlier copy may have revoked it, and it is gone either way.
-            Err(error) if is_not_found(&error) && error.outcome() == Outcome::MaybeApplied => Outcome::MaybeApplied,
-            Err(error) => return Err(error),
-        };
-        if earlier_copies == Outcome::MaybeApplied {
-            self.state.revokes_in_flight.lock().insert(id);
+        // Before it is sent, because the call may be dropped at any point.
+        self.state.open_revokes.open(id);
+        let result = self.run_guarded(&LeaseCall::Revoke(id)).await;
+        let other_copies = result.as_ref().map_or_else(Error::outcome, |answered| answered.outcome);
+        if other_copies != Outcome::MaybeApplied {
+            self.state.open_revokes.close(id);
         }
-        Ok(Value::Nothing)
+        match result {
+            // An earlier copy may have revoked it, and it is gone either way.
+            Err(error) if is_not_found(&error) && other_copies == Outcome::MaybeApplied => Ok(Value::Nothing),
+            result => result.map(|_| Value::Nothing),
+        }
     }
 }
 
-/// etcd has no guard for a revoke, so only an id that is never used again is safe from a late copy.
+/// How many revokes of each lease may still arrive. etcd has no guard for a revoke, so only an id that is never used again
+/// is safe from a late copy.
+#[derive(Default)]
+pub struct OpenRevokes(Mutex<BTreeMap<i64, usize>>);
+
+impl OpenRevokes {
+    fn open(&self, id: i64) {
+        *self.0.lock().entry(id).or_default() += 1;
+    }
+
+    fn close(&self, id: i64) {
+        let mut counts = self.0.lock();
+        if let Some(count @ 2..) = counts.remove(&id) {
+            counts.insert(id, count - 1);
+        }
+    }
+
+    fn contains(&self, id: i64) -> bool {
+        self.0.lock().contains_key(&id)
+    }
+}
+
 fn revoke_in_flight(id: i64) -> Error {
     let text = format!(
-        "lease {id:x} is not granted again, because this client has had to resend its revoke, whose first copy could still \
-         end the new lease and delete its keys; take another id"
+        "lease {id:x} is not granted again, because a revoke of this client has got no answer, and could still end the new \
+         lease and delete its keys; take another id"
     );
     Error::new(Status::InvalidArgument, text)
 }

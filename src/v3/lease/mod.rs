@@ -16,7 +16,7 @@ mod proof;
 pub mod registry;
 mod stream;
 
-pub use self::call::{Traced, is_not_found};
+pub use self::call::{OpenRevokes, Traced, is_not_found};
 pub use self::keeper::Keeper;
 pub use self::proof::is_proven;
 pub use self::registry::Lease;
