@@ -1,8 +1,8 @@
 //! An attempt runs a call at one endpoint. Each protocol implements it, and it can fail in four ways.
 //!
 //! `run_attempts` drives those of one call. After a failure it tries the next endpoint, if the request may be resent.
-//! If an endpoint is slow it hedges: it also tries the next one, and the first response wins. Of a write that must not
-//! be sent twice, the first attempt that sends it wins. `failover.rs` makes the decisions; this file polls the futures
+//! If an endpoint is slow it hedges: it also tries the next one, and the first response wins. Of the attempts that have
+//! yet to send a write, the first that sends it wins. `failover.rs` makes the decisions; this file polls the futures
 //! and the timer.
 
 use std::pin::{Pin, pin};
@@ -113,8 +113,7 @@ pub(super) async fn run_attempts<A: Attempt>(
         let result = attempt.run(&next.endpoint, &budget, &next.progress).await;
         (next, result)
     };
-    let is_one_shot = !failover.call_log.effect().may_resend();
-    let mut attempts = Attempts { first_label: Label::default(), first: pin!(None), more: Vec::new() };
+    let mut attempts = Attempts { first_label: None, first: pin!(None), more: Vec::new(), is_race_to_send: false };
     let mut alarm: Option<(Instant, Timeout)> = None;
     let check_alive = |number: VisitNumber, endpoint: Arc<Endpoint>, timeout: Duration| {
         boxed_cold(move || async move { (number, attempt.is_alive(&endpoint, timeout).await) })
@@ -129,8 +128,8 @@ pub(super) async fn run_attempts<A: Attempt>(
     let mut next_attempt = failover.next_attempt();
     loop {
         if let Some(next) = next_attempt.take() {
-            let progress = if is_one_shot { Some(next.progress.clone()) } else { None };
-            let label = Label { number: next.number, progress };
+            attempts.is_race_to_send = failover.call_log.is_race_to_send();
+            let label = Label { number: next.number, progress: next.progress.clone() };
             first_contact = if failover.is_first_contact(&next.endpoint) {
                 Some(watch_first_contact(next.clone(), failover.round.endpoints().clone()))
             } else {
@@ -174,7 +173,7 @@ pub(super) async fn run_attempts<A: Attempt>(
             }
             Event::Sent(number) => {
                 alive_check = None;
-                attempts.cancel(|label| !label.has_sent_one_shot());
+                attempts.cancel(|label| !label.progress.is_sent());
                 failover.on_sent(number);
             }
             Event::NewShare => {}
@@ -216,7 +215,7 @@ fn poll_if_any<F: Future>(
 
 enum Event<T> {
     Finished(T),
-    /// A write that must not be sent twice has left in one of several attempts. No other may be polled again.
+    /// A write has left in one of several attempts. No other may be polled again.
     Sent(VisitNumber),
     NewShare,
     Overtaken,
@@ -227,29 +226,23 @@ enum Event<T> {
 
 /// The running attempts. There is nearly always just one, which needs no allocation.
 struct Attempts<'a, F> {
-    first_label: Label,
+    first_label: Option<Label>,
     first: Pin<&'a mut Option<F>>,
     more: Vec<(Label, Pin<Box<F>>)>,
+    /// See `CallLog::is_race_to_send`.
+    is_race_to_send: bool,
 }
 
 /// What `Attempts` knows about a running attempt.
-#[derive(Default)]
 struct Label {
     number: VisitNumber,
-    /// None unless only one attempt may send.
-    progress: Option<Arc<Progress>>,
-}
-
-impl Label {
-    fn has_sent_one_shot(&self) -> bool {
-        self.progress.as_ref().is_some_and(|progress| progress.is_sent())
-    }
+    progress: Arc<Progress>,
 }
 
 impl<'a, T, F: Future<Output = T>> Attempts<'a, F> {
     fn begin(&mut self, label: Label, attempt: F) {
         if self.first.is_none() {
-            self.first_label = label;
+            self.first_label = Some(label);
             self.first.set(Some(attempt));
         } else {
             self.more.push((label, Box::pin(attempt)));
@@ -257,14 +250,17 @@ impl<'a, T, F: Future<Output = T>> Attempts<'a, F> {
     }
 
     fn poll(&mut self, context: &mut Context<'_>) -> Poll<Event<T>> {
-        let are_several = self.more.len() + usize::from(self.first.is_some()) > 1;
+        let is_race = self.is_race_to_send && self.more.len() + usize::from(self.first.is_some()) > 1;
         if let Some(first) = self.first.as_mut().as_pin_mut() {
             if let Poll::Ready(output) = first.poll(context) {
                 self.first.set(None);
                 return Poll::Ready(Event::Finished(output));
             }
-            if are_several && self.first_label.has_sent_one_shot() {
-                return Poll::Ready(Event::Sent(self.first_label.number));
+            if is_race
+                && let Some(label) = &self.first_label
+                && label.progress.is_sent()
+            {
+                return Poll::Ready(Event::Sent(label.number));
             }
         } else if self.more.is_empty() {
             return Poll::Ready(Event::AllFailed);
@@ -274,7 +270,7 @@ impl<'a, T, F: Future<Output = T>> Attempts<'a, F> {
                 self.more.swap_remove(position);
                 return Poll::Ready(Event::Finished(output));
             }
-            if are_several && label.has_sent_one_shot() {
+            if is_race && label.progress.is_sent() {
                 return Poll::Ready(Event::Sent(label.number));
             }
         }
@@ -282,7 +278,7 @@ impl<'a, T, F: Future<Output = T>> Attempts<'a, F> {
     }
 
     fn cancel(&mut self, is_cancelled: impl Fn(&Label) -> bool) {
-        if is_cancelled(&self.first_label) {
+        if self.first_label.as_ref().is_some_and(&is_cancelled) {
             self.first.set(None);
         }
         self.more.retain(|(label, _)| !is_cancelled(label));

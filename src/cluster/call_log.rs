@@ -218,6 +218,12 @@ impl CallLog {
         !self.effect.may_resend() && self.visits.iter().any(Visit::is_sent)
     }
 
+    /// Whether only the first of the running attempts may send the request. A write that is safe to repeat is no exception
+    /// until a copy is under way, because a needless second copy would leave its outcome in doubt.
+    pub fn is_race_to_send(&self) -> bool {
+        self.effect.is_write() && !(self.effect.may_resend() && self.visits.iter().any(Visit::is_sent))
+    }
+
     /// Records the end of an attempt. If it sent a write more than once, the outcome of the earlier copy is unknown.
     pub fn record_end(&mut self, number: VisitNumber, progress: &Arc<Progress>) {
         if self.effect.is_write() && progress.was_sent_before() {
