@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
 use super::held_lease::{HeldLease, is_aged};
+use super::inheritance::Inheritance;
 use super::lease::{Lease, Reason};
 use super::lifetimes::Lifetimes;
 use super::nodes;
@@ -71,6 +72,8 @@ pub struct Notes {
     pub leases_sent: Mutex<Vec<Lease>>,
     /// The lease of an overwrite whose guard has failed, for the set that follows.
     spare_lease: Mutex<Option<Lease>>,
+    /// What that overwrite has learnt of its directory, which can take the set four round trips.
+    pub inheritance: Mutex<Option<Inheritance>>,
     /// The mod revision of the node that the write has replaced, or 0.
     pub replaced_revision: AtomicI64,
 }
@@ -86,6 +89,7 @@ impl Notes {
             renewals: AtomicU32::new(0),
             leases_sent: Mutex::default(),
             spare_lease: Mutex::default(),
+            inheritance: Mutex::default(),
             replaced_revision: AtomicI64::new(0),
         }
     }

@@ -23,11 +23,13 @@ pub struct Inheritance {
     source_lease: i64,
     /// The write's own lease that the directory has been found to outlast, or 0.
     outlasted_lease: i64,
+    /// Whether the user has been found to have the rights for the whole directory.
+    has_rights: bool,
 }
 
 impl Inheritance {
     pub fn new(source: Bytes) -> Inheritance {
-        Inheritance { source, source_lease: 0, outlasted_lease: 0 }
+        Inheritance { source, ..Inheritance::default() }
     }
 
     pub fn source(&self) -> &Bytes {
@@ -50,6 +52,7 @@ impl Inheritance {
         }
         self.source_lease = found;
         self.outlasted_lease = 0;
+        self.has_rights = false;
         true
     }
 
@@ -110,7 +113,7 @@ impl Inheritance {
     }
 
     /// Renews the directory if it would end before a key with this TTL, which has a lease of its own.
-    async fn outlast(&self, call: KeysCall<'_>, directory: &Bytes, ttl: Ttl) -> Result<()> {
+    async fn outlast(&mut self, call: KeysCall<'_>, directory: &Bytes, ttl: Ttl) -> Result<()> {
         let left = lease::time_to_live(call.attempt, self.source_lease).await?;
         // The transaction finds out what has become of the directory.
         if left.granted_ttl == 0 {
@@ -123,8 +126,11 @@ impl Inheritance {
         }
         if seconds > left.ttl {
             // Old members let anybody renew a lease, so a writer that is denied again and again would keep the directory alive.
-            let check_of_rights = envelope(Vec::new(), directory.clone(), end_of(directory));
-            call.attempt.send_auxiliary::<TxnResponse>(method::TXN, &check_of_rights).await?;
+            if !self.has_rights {
+                let check_of_rights = envelope(Vec::new(), directory.clone(), end_of(directory));
+                call.attempt.send_auxiliary::<TxnResponse>(method::TXN, &check_of_rights).await?;
+                self.has_rights = true;
+            }
             lease::renew(call.attempt, self.source_lease).await?;
         }
         Ok(())

@@ -114,7 +114,7 @@ impl Reach {
             due_survey: None,
             without_file: Basis::MarkedParent,
             has_own_ttl: call.lease != 0,
-            inheritance: None,
+            inheritance: call.notes.inheritance.lock().take(),
             had_wrong_lease: false,
             knows_lease_of_file: false,
         }
@@ -129,6 +129,11 @@ impl Reach {
     pub fn above_parent(call: KeysCall<'_>, key: &TreeKey) -> Reach {
         let ancestors = Ancestors::with_unmarked_parent(key);
         Reach { ancestors, ..Reach::of_key(call, key, Goal::Create, Subject::File) }
+    }
+
+    /// Leaves what it has learnt of the directory to the next reach of the call.
+    pub fn hand_over(self, call: KeysCall<'_>) {
+        *call.notes.inheritance.lock() = self.inheritance;
     }
 
     /// For another name in the same directory.

@@ -137,7 +137,10 @@ impl Set<'_> {
             match reach.examine(&mut Responses::new(response))? {
                 // Only the lease of its directory was another than expected.
                 Some(Found::File(file)) if file.mod_revision <= guard && reach.adapt_to_file() => {}
-                _ => return Err(guard_failed()),
+                _ => {
+                    reach.hand_over(call);
+                    return Err(guard_failed());
+                }
             }
         }
     }
