@@ -114,6 +114,7 @@ impl Injection<'_> {
             Kind::SetEndpoints { client, member } => {
                 let member = self.member(member);
                 self.shared.only_members.borrow_mut().insert(client, member);
+                self.shared.availability.sample(self.shared);
                 self.set_endpoints(client, &[Host::Member(member).url()]);
                 self.end().await;
                 self.shared.only_members.borrow_mut().remove(&client);

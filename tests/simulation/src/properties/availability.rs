@@ -37,7 +37,8 @@ impl Availability {
         }
     }
 
-    fn sample(&self, shared: &Shared) {
+    /// Overlapping faults can leave a client with other endpoints for less than `SAMPLE_INTERVAL`.
+    pub fn sample(&self, shared: &Shared) {
         let mut served_since = self.0.borrow_mut();
         for client in shared.schedule.clients() {
             for member in 0..shared.schedule.setup.members {
