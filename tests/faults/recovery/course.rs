@@ -85,8 +85,8 @@ impl Stage {
         let records: Vec<_> = loads.into_iter().map(Running::stop).collect();
         let times = times?;
         let mut judgements = vec![None; subjects.len()];
-        for (((number, _), record), written) in present.iter().zip(&records).zip(written) {
-            let course = Course { times: times.clone(), blows: scenario.blows, written };
+        for (((number, subject), record), written) in present.iter().zip(&records).zip(written) {
+            let course = Course { times: times.clone(), blows: scenario.blows, written, store: subject.store() };
             judgements[*number] = Some(judge(record, &course));
         }
         Ok(judgements)

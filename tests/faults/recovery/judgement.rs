@@ -2,6 +2,7 @@
 
 use crate::record::{Call, Kind, Moment, Record, Written};
 use crate::subject::THREADS;
+use crate::writer::Store;
 
 /// The moments of a fault.
 #[derive(Debug, Clone)]
@@ -21,6 +22,8 @@ pub(crate) struct Course {
     /// How many times a member with calls in its hands was struck, its return included where that costs an election.
     pub(crate) blows: usize,
     pub(crate) written: Vec<Written>,
+    /// Where the keys of the client are.
+    pub(crate) store: Store,
 }
 
 /// What there is to say of one client under one fault.
@@ -77,7 +80,7 @@ pub(crate) fn judge(record: &Record, course: &Course) -> Judgement {
 
 /// Whether a write that must not be sent again could be in the hands of a failing member.
 fn may_be_in_hands(call: &Call, course: &Course) -> bool {
-    call.kind.is_one_shot() && call.started <= course.times.healed && call.ended >= course.times.began
+    call.kind.is_one_shot(course.store) && call.started <= course.times.healed && call.ended >= course.times.began
 }
 
 /// The time until each of these threads had a call that began after the fault and ended well. Plain gets do not count: a member
@@ -104,7 +107,7 @@ mod tests {
     fn course(blows: usize) -> Course {
         let write = |index| Written { index, value: index.to_string(), at: STRUCK };
         let times = Times { began: STRUCK - 20, struck: STRUCK, healed: STRUCK + 9_000_000 };
-        Course { times, blows, written: vec![write(1), write(2)] }
+        Course { times, blows, written: vec![write(1), write(2)], store: Store::V2 }
     }
 
     fn call(thread: usize, kind: Kind, started: i64, undecided: Option<bool>) -> Call {
@@ -123,6 +126,13 @@ mod tests {
         let judged = judge(&calls(&[failed(-50), failed(1000)]), &course(1));
         assert_eq!((judged.undecided.len(), judged.lost.len()), (1, 1));
         assert_eq!(judge(&calls(&[failed(-50), failed(1000)]), &course(2)).undecided.len(), 2);
+    }
+
+    #[test]
+    fn a_set_may_end_undecided_only_over_v2() {
+        let record = calls(&[call(0, Kind::Set, -50, Some(true))]);
+        assert_eq!(judge(&record, &course(1)).undecided.len(), 1);
+        assert_eq!(judge(&record, &Course { store: Store::V3, ..course(1) }).lost.len(), 1);
     }
 
     #[test]

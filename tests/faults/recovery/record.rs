@@ -6,6 +6,8 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use serde::Deserialize;
 
+use crate::writer::Store;
+
 /// A moment: microseconds of the wall clock, which two processes share.
 pub(crate) type Moment = u64;
 
@@ -26,9 +28,13 @@ pub(crate) enum Kind {
 }
 
 impl Kind {
-    /// Whether doing it twice is not the same as doing it once.
-    pub(crate) fn is_one_shot(self) -> bool {
-        matches!(self, Kind::Set | Kind::Create | Kind::Delete | Kind::Swap)
+    /// Whether it cannot be sent again. Over v3, a set has a guard that lets one copy pass.
+    pub(crate) fn is_one_shot(self, store: Store) -> bool {
+        match self {
+            Kind::Set => store == Store::V2,
+            Kind::Create | Kind::Delete | Kind::Swap => true,
+            Kind::QuorumGet | Kind::Get => false,
+        }
     }
 }
 
