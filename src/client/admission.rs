@@ -13,10 +13,18 @@ use crate::common::mutex::Mutex;
 use crate::net::permits::PERMITS_PER_ORIGIN;
 use crate::rt::clock;
 use crate::rt::future::first;
-use crate::rt::lane::admission::AnsweredBy;
 
 /// Native calls share a connection, so that more of them can run than there are permits for connections.
 const MAX_NATIVE_CALLS: usize = 256;
+
+/// Who has to answer a call.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum AnsweredBy {
+    /// One member, from its memory.
+    Member,
+    /// A quorum.
+    Cluster,
+}
 
 /// Where a call waits for admission.
 #[derive(Debug, Clone, Copy)]

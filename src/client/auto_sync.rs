@@ -49,9 +49,8 @@ impl Client {
         }
     }
 
-    /// Waits without holding a lane, so that other calls can use the connection.
     fn sleep(&self, context: Option<&Context>, interval: Duration) -> Result<()> {
-        let next = clock::read().checked_add(interval);
+        let next = clock::now().checked_add(interval);
         let deadline = context.and_then(Context::deadline);
         let until = [next, deadline].into_iter().flatten().min();
         let mut cancelled = pin!(async {

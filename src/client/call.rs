@@ -5,7 +5,7 @@ use std::ffi::CStr;
 use std::sync::Arc;
 
 use super::Client;
-use super::admission::{Admitted, AsyncAdmission, Queue};
+use super::admission::{Admitted, AnsweredBy, AsyncAdmission, Queue};
 use super::dispatcher::Dispatcher;
 use crate::cluster::Cluster;
 use crate::cluster::call::unless_interrupted;
@@ -15,11 +15,10 @@ use crate::cluster::trace::{AfterCall, Trace};
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::status::Status;
 use crate::ffi::panics;
-use crate::net::http::carrier::Carrier;
 use crate::rt::context::Context;
 use crate::rt::future::boxed_cold;
-use crate::rt::lane::admission::AnsweredBy;
-use crate::rt::{callback, clock, lane};
+use crate::rt::runtime::Limit;
+use crate::rt::{callback, clock};
 use crate::types::value::Value;
 
 pub struct Call<T> {
@@ -27,20 +26,19 @@ pub struct Call<T> {
     body: Box<dyn FnOnce(Dispatcher) -> Boxed<T> + Send>,
     is_write: bool,
     admission: Admission,
-    may_use_lane: bool,
     /// Whether a NULL context limits the whole call to the request timeout.
     has_default_timeout: bool,
     trace: Option<Arc<Trace>>,
 }
 
-/// What a call waits for before it runs.
+/// What an asynchronous call waits for before it runs. The threads of the application limit its blocking calls.
 #[derive(Clone, Copy)]
 enum Admission {
     /// Its turn in this queue.
     Queued(Queue),
-    /// Nothing yet: it takes its place in this queue only for its requests, by `Client::admit`.
-    Later(Queue),
-    /// Nothing. It needs the background thread, and spends its time waiting, so it takes no lane and no place from others.
+    /// Nothing yet: it takes its place among the native calls only for its requests, by `Client::admit`.
+    Later,
+    /// Nothing. It needs the background thread, and spends its time waiting, so it takes no place from others.
     Background,
 }
 
@@ -54,7 +52,6 @@ impl<T> Call<T> {
             body: Box::new(|dispatcher| Box::pin(body(dispatcher))),
             is_write,
             admission,
-            may_use_lane: true,
             has_default_timeout: true,
             trace: None,
         }
@@ -90,12 +87,7 @@ impl<T> Call<T> {
 
     /// Like `native`, for a call that also waits for other calls, which must not wait for its place.
     pub fn admitted_later(self) -> Call<T> {
-        Call { admission: Admission::Later(Queue::Native(AnsweredBy::Cluster)), ..self }
-    }
-
-    /// Has the background thread run a blocking call too.
-    pub fn without_lane(self) -> Call<T> {
-        Call { may_use_lane: false, ..self }
+        Call { admission: Admission::Later, ..self }
     }
 
     /// For a call that starts watches.
@@ -103,7 +95,7 @@ impl<T> Call<T> {
         Call { admission: Admission::Background, ..self }
     }
 
-    /// For a call that may wait for any length of time. It runs on the background thread.
+    /// For a call that may wait for any length of time. It needs the background thread.
     pub fn unlimited(self) -> Call<T> {
         self.on_background_thread().without_default_timeout()
     }
@@ -127,7 +119,7 @@ impl<T> Call<T> {
         (self.body)(dispatcher)
     }
 
-    /// The context under which the call runs on the background thread.
+    /// The context of a call that is asynchronous, or needs the background thread.
     fn context(&self, client: &Client, parent: Option<&Context>) -> Context {
         if self.has_default_timeout { client.call_context(parent) } else { Context::for_call(parent, None) }
     }
@@ -168,37 +160,31 @@ impl Client {
         config.hook.as_ref().map(|before| before(trace))
     }
 
-    /// Runs a call to completion. The calling thread drives the sockets itself, on a lane. If no lane is available or
-    /// this thread cannot drive one, the background thread runs the call.
+    /// Runs a call to completion.
     pub fn run<T: Send + 'static>(&self, call: Call<T>, context: Option<&Context>) -> Result<T> {
         callback::check_may_block()?;
         let _running = self.enter()?;
         self.start_balancing();
-        let may_use_lane = call.may_use_lane;
-        let (Admission::Queued(queue) | Admission::Later(queue)) = call.admission else {
-            let context = call.context(self, context);
-            return self.background.run(|pool| call.begin(self.dispatcher(pool.unbounded(), Some(context))))?;
+        let context = match call.admission {
+            Admission::Queued(_) | Admission::Later => context.cloned(),
+            Admission::Background => {
+                self.start_thread()?;
+                Some(call.context(self, context))
+            }
         };
-        let body = |pool| call.begin(self.dispatcher(pool, context.cloned()));
-        if !may_use_lane || !lane::can_run_here() {
-            return self.background.run(body)?;
-        }
-        // Calls over gRPC share a connection, so any number of threads may make them at once.
-        let answered_by = match queue {
-            Queue::General(answered_by) if self.protocol() != Protocol::V3 => Some(answered_by),
-            Queue::General(_) | Queue::Native(_) => None,
+        let request_timeout = self.cluster.config.request_timeout.filter(|_| call.has_default_timeout);
+        let deadline = match &context {
+            Some(context) => context.deadline(),
+            None => request_timeout.and_then(|timeout| clock::now().checked_add(timeout)),
         };
-        // The request timeout starts only when the call runs, so the wait for a lane gets the same limit separately.
-        let end_of_request_timeout = || clock::read().checked_add(self.cluster.config.request_timeout?);
-        let deadline = || context.and_then(Context::deadline).or_else(end_of_request_timeout);
-        let may_use_reqwest = answered_by.is_some() && self.cluster.config.carrier() == Carrier::Reqwest;
-        match self.lanes.run(answered_by, may_use_reqwest, &deadline, body) {
-            Ok(result) => result,
-            // No lane was available, so the background thread runs the call.
-            // Permits exist to save descriptors, of which a native call needs none.
-            Err(body) if matches!(queue, Queue::Native(_)) => self.background.run(|pool| body(pool.unbounded()))?,
-            Err(body) => self.background.run(body)?,
-        }
+        // Permits exist to save descriptors, of which calls over gRPC need none of their own.
+        let needs_permit =
+            matches!(call.admission, Admission::Queued(Queue::General(_))) && self.protocol() != Protocol::V3;
+        let pool = if needs_permit { self.pool.clone() } else { self.pool.unbounded() };
+        let is_write = call.is_write;
+        let running = call.begin(self.dispatcher(pool, context.clone()));
+        let result = self.runtime.run(running, Limit { context: context.as_ref(), deadline });
+        result.unwrap_or_else(|lost| Err(if is_write { lost } else { lost.not_applied() }))
     }
 
     /// Starts a call on the background thread. Time spent waiting for admission counts toward its deadline.
@@ -208,18 +194,17 @@ impl Client {
         let context = pending.context.clone();
         let outcome_if_lost = pending.outcome_if_lost();
         let guard = CompleteOnDrop { result: pending.result.clone(), outcome_if_lost };
-        let pending_result = Arc::downgrade(&pending.result);
         self.spawn(|pool| {
             let cluster = self.cluster.clone();
             let state = self.state.clone();
             let admitted_call = async move {
                 let _admitted = match call.admission {
                     Admission::Queued(queue) => Some(admit(&cluster, &state.admission, Some(&context), queue).await?),
-                    Admission::Later(_) | Admission::Background => None,
+                    Admission::Later | Admission::Background => None,
                 };
                 let needs_permit = matches!(call.admission, Admission::Queued(Queue::General(_)));
                 let pool = if needs_permit { pool } else { pool.unbounded() };
-                let caller = Caller { pending_result, ..Caller::new(cluster, pool, Some(context)) };
+                let caller = Caller::new(cluster, pool, Some(context));
                 call.begin(Dispatcher { caller, state: state.clone() }).await.map(Into::into)
             };
             panics::then(admitted_call, move |result| {

@@ -153,7 +153,7 @@ pub fn release_all(client: &Arc<Client>) {
 
 /// Waits for the cleanups, but returns early enough to stop the client's threads by `until`.
 pub fn wait(client: &Client, until: Option<Instant>) {
-    let until = until.map(|until| until - (until.saturating_duration_since(clock::read()) / 4).min(STOP_TIME));
+    let until = until.map(|until| until - (until.saturating_duration_since(clock::now()) / 4).min(STOP_TIME));
     if client.cleanups.running.wait_for_zero(until) > 0 {
         let text = "etcd did not answer before the client closed, so its leases stay until they expire";
         client.cluster.config.log.write(Level::Warn, text);

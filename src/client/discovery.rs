@@ -45,7 +45,7 @@ pub fn discover(
 
 /// Lookups time out shortly before the call does, so that one's records can still be used and failures can be reported.
 fn lookup_deadline(deadline: Instant) -> Instant {
-    let remaining = deadline.saturating_duration_since(clock::read());
+    let remaining = deadline.saturating_duration_since(clock::now());
     deadline.checked_sub(remaining / 10).unwrap_or(deadline)
 }
 

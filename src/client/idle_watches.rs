@@ -63,7 +63,7 @@ impl IdleWatches {
 
     /// Returns when the next watch is overdue, or None if the timer has ended.
     fn end_overdue(&self) -> Option<Instant> {
-        let (now, mut state) = (clock::read(), self.0.lock());
+        let (now, mut state) = (clock::now(), self.0.lock());
         state.watches.retain(|(_, ends_at)| *ends_at > now);
         state.has_timer = !state.watches.is_empty();
         state.watches.front().map(|(_, ends_at)| *ends_at)
@@ -89,5 +89,5 @@ pub fn offer(client: &Client, watch: IdleWatch, generation: u64) {
     if state.watches.len() == MAX_IDLE {
         state.watches.pop_front();
     }
-    state.watches.push_back((watch, clock::read() + PATIENCE));
+    state.watches.push_back((watch, clock::now() + PATIENCE));
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::Client;
-use super::admission::Queue;
+use super::admission::{AnsweredBy, Queue};
 use super::call::Call;
 use super::dispatcher::{CallState, Dispatcher};
 use crate::cluster::call::Answered;
@@ -11,7 +11,6 @@ use crate::cluster::caller::{Boxed, Caller};
 use crate::cluster::config::Protocol;
 use crate::common::error::{Effect, Outcome, Result};
 use crate::rt::future::BoxFuture;
-use crate::rt::lane::admission::AnsweredBy;
 use crate::types::key_path;
 use crate::types::key_path::ABSENT_KEY;
 use crate::types::keys::{GetOptions, KeysSettings, Operation, OwnedOperation};
@@ -28,7 +27,7 @@ const MAX_DETECTION_SIZE: usize = 8 << 20;
 
 /// The result of a keys call.
 pub enum KeysResult {
-    /// The application's thread parses it, when the call no longer occupies a lane or the background thread.
+    /// The application's thread parses it, so that other calls need not wait for that.
     Unparsed(Answered, Effect),
     Done(Value),
 }

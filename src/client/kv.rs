@@ -7,13 +7,12 @@ use std::time::Duration;
 use tokio::sync::Mutex;
 
 use super::Client;
-use super::admission::Queue;
+use super::admission::{AnsweredBy, Queue};
 use super::call::Call;
 use super::dispatcher::Dispatcher;
 use crate::cluster::call::unless_interrupted;
 use crate::common::error::Result;
 use crate::rt::clock;
-use crate::rt::lane::admission::AnsweredBy;
 use crate::types::kv::KvCall;
 use crate::types::kv::many::{ManyGets, ManyPuts};
 use crate::types::kv::operation::{Action, Operation};

@@ -1,8 +1,8 @@
 //! The client's operations, as `capi` and `recipes` call them. This folder chooses the protocol of a call (`v2`, or
-//! `compat` on v3) and the thread that runs it. It also owns the client's lifetime. Retries and deadlines are in
+//! `compat` on v3) and starts it. It also owns the client's lifetime. Retries and deadlines are in
 //! `cluster`.
 //!
-//! Main types: `Client` (owns the cluster, the lanes and the threads), `Call` (an operation with its arguments) and
+//! Main types: `Client` (owns the cluster, the connections and the runtime), `Call` (an operation with its arguments) and
 //! `Dispatcher` (a running call before its protocol is chosen; its methods are the operations).
 //!
 //! Start reading at `call.rs`, which has the two ways to run a call. `admission.rs` limits how many run at once, and
@@ -56,11 +56,10 @@ use crate::common::metrics::Metrics;
 use crate::common::secrets::Credentials;
 use crate::common::status::Status;
 use crate::net::pool::Pool;
-use crate::rt::background::Background;
 use crate::rt::callback::thread::CallbackThread;
 use crate::rt::context::Context;
-use crate::rt::lane::Lanes;
 use crate::rt::poison::Poison;
+use crate::rt::runtime::Runtime;
 use crate::rt::wait_group::{OwnedWaitGuard, WaitGroup, WaitGuard};
 use crate::rt::{callback, clock};
 use crate::v3::Api;
@@ -68,8 +67,8 @@ use crate::v3::Api;
 pub struct Client {
     pub cluster: Arc<Cluster>,
     pub state: Arc<CallState>,
-    lanes: Arc<Lanes<Pool>>,
-    background: Background<Pool>,
+    pool: Arc<Pool>,
+    runtime: Runtime,
     running: Arc<WaitGroup>,
     callbacks: Arc<CallbackThread>,
     auto_sync: AutoSync,
@@ -85,15 +84,12 @@ impl Client {
         let state = Arc::new(CallState::default());
         let probe = MemberProbe { v2_keys: Default::default(), v3: state.v3.clone() };
         let cluster = Cluster::new(config, Box::new(probe))?;
-        let caretaker = Arc::default();
-        let lanes = Lanes::new(&caretaker);
-        let background = Background::new(cluster.poison.clone(), caretaker);
         Ok(Client {
             needs_balancing: AtomicBool::new(cluster.config.selection_mode == SelectionMode::Balanced),
             cluster: Arc::new(cluster),
             state,
-            lanes,
-            background,
+            pool: Pool::of_client(),
+            runtime: Runtime::default(),
             running: Arc::default(),
             callbacks: Arc::default(),
             auto_sync: AutoSync::default(),
@@ -118,15 +114,25 @@ impl Client {
 
     /// Starts a task on the background thread. A task that runs until the client is dropped must not hold the client.
     pub fn spawn<F: Future<Output = ()> + Send + 'static>(&self, task: impl FnOnce(Arc<Pool>) -> F) -> Result<()> {
-        self.background.spawn(task)?;
+        self.start_thread()?;
+        self.runtime.spawn(Box::pin(self.cluster.poison.guard(task(self.pool.clone()))))?;
         self.start_balancing();
+        Ok(())
+    }
+
+    /// For work that goes on while no call is running.
+    fn start_thread(&self) -> Result<()> {
+        if !self.cluster.has_background_work.load(Ordering::Relaxed) {
+            self.runtime.start_thread()?;
+            self.cluster.has_background_work.store(true, Ordering::Relaxed);
+        }
         Ok(())
     }
 
     /// Starts the task that balances the client, unless it runs already. If no thread can start, the next call tries again.
     fn start_balancing(&self) {
         if self.needs_balancing.load(Ordering::Relaxed) && self.needs_balancing.swap(false, Ordering::Relaxed) {
-            let started = self.background.spawn(|pool| balance::run(self.background_dispatcher(pool).caller));
+            let started = self.spawn(|pool| balance::run(self.background_dispatcher(pool).caller));
             self.needs_balancing.store(started.is_err(), Ordering::Relaxed);
         }
     }
@@ -264,15 +270,19 @@ impl Client {
         if callback::is_inside() {
             return Err(Error::new(Status::WouldDeadlock, "close was called inside a callback of this library"));
         }
-        let until = timeout.and_then(|timeout| clock::read().checked_add(timeout));
+        let until = timeout.and_then(|timeout| clock::now().checked_add(timeout));
+        if self.runtime.has_lost_thread() {
+            return Err(Error::new(
+                Status::Closed,
+                "the process is exiting, so the client's leases stay until they expire",
+            ));
+        }
         cleanup::release_all(self);
         self.cluster.closed.close();
-        self.lanes.wake_all();
         let calls_left = self.running.wait_for_zero(until);
         cleanup::wait(self, until);
-        self.lanes.clear();
         // The callback thread stops last, so that it still delivers the results of the calls that have just ended.
-        let has_stopped = calls_left == 0 && self.background.stop(until) && self.callbacks.stop(until);
+        let has_stopped = calls_left == 0 && self.runtime.stop(until) && self.callbacks.stop(until);
         if has_stopped {
             return Ok(());
         }
@@ -287,7 +297,7 @@ impl Client {
 }
 
 impl Drop for Client {
-    /// Never blocks: the lanes and the background thread shut down on their own.
+    /// Never blocks: the threads shut down on their own.
     fn drop(&mut self) {
         self.cluster.closed.close();
         self.callbacks.request_stop();

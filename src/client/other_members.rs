@@ -1,5 +1,7 @@
 //! Lists the members that `cluster/membership` asks besides the endpoints, with the URLs at which it may ask them.
 
+use std::sync::atomic::Ordering;
+
 use super::sync::{MAX_URLS, MemberList, endpoint_for};
 use crate::cluster::call::Answered;
 use crate::cluster::endpoint::Endpoint;
@@ -18,7 +20,8 @@ pub async fn list(api: Api) -> Result<OtherMembers> {
     let source = MemberList { endpoint, client_urls: Vec::new(), cluster };
     let endpoints = destination.endpoints.list();
     // A lookup needs a thread, and a program whose blocking calls go to numeric addresses has none.
-    let may_look_up = api.caller.pool.is_background() || endpoints.iter().any(|endpoint| is_name(endpoint));
+    let may_look_up =
+        api.cluster().has_background_work.load(Ordering::Relaxed) || endpoints.iter().any(|endpoint| is_name(endpoint));
     let mut urls_left = MAX_URLS;
     let mut members = Vec::new();
     for member in response.members {

@@ -126,7 +126,7 @@ impl MemberProbe {
         question: Question,
         timeout: Duration,
     ) -> Result<u64> {
-        let began = clock::read();
+        let began = clock::now();
         match self.ask_over_v2(caller, endpoint, question, timeout).await {
             Err(error) if error.finding() == Some(Finding::V2WasRemoved) && error.http_status() == 0 => {
                 self.ask_over_v3(caller, endpoint, question, timeout.saturating_sub(clock::since(began))).await?;

@@ -102,12 +102,12 @@ impl Dispatcher {
         listed: &MemberList,
         timeout: Duration,
     ) {
-        let until = clock::read() + timeout;
+        let until = clock::now() + timeout;
         let mut round = endpoints.round();
         for left in (1..=endpoints.preferred().len()).rev() {
             let Some(endpoint) = &round.next() else { break };
             let left = u32::try_from(left).unwrap_or(u32::MAX);
-            let share = until.saturating_duration_since(clock::read()).checked_div(left).unwrap_or_default();
+            let share = until.saturating_duration_since(clock::now()).checked_div(left).unwrap_or_default();
             if *endpoint.url() == *listed.endpoint {
                 return round.pin(endpoint);
             }
@@ -247,7 +247,7 @@ pub fn no_leader(error: Error) -> Error {
 
 /// Uses at most half of the remaining time, so that unreachable endpoints cannot make the sync miss its deadline.
 fn reach_timeout(context: Option<&Context>) -> Duration {
-    let left = context.and_then(Context::deadline).map(|deadline| deadline.saturating_duration_since(clock::read()));
+    let left = context.and_then(Context::deadline).map(|deadline| deadline.saturating_duration_since(clock::now()));
     left.map_or(MAX_REACH_TIMEOUT, |left| MAX_REACH_TIMEOUT.min(left / 2))
 }
 

@@ -112,7 +112,7 @@ impl Turns {
 
     fn record_loss(&self, key: u64) {
         let mut lost_at = self.lost_at.lock();
-        let is_new = lost_at.insert(key, clock::read()).is_none();
+        let is_new = lost_at.insert(key, clock::now()).is_none();
         if is_new {
             lost_at.retain(|_, at| clock::since(*at) < READING_TIME);
         }

@@ -16,6 +16,7 @@ use crate::common::backoff::pauses;
 use crate::common::log::Level;
 use crate::common::simulation::{Branch, reach};
 use crate::common::{random, simulation};
+use crate::net::pool::Pool;
 use crate::rt::clock;
 
 /// Each client's trials last between once and twice this time, so that clients return one by one.
@@ -40,23 +41,23 @@ struct Trial {
 
 impl Trial {
     fn new(caller: &Caller, endpoint: &Endpoint) -> Trial {
-        let pool = Arc::new(caller.pool.separate());
+        let pool = Pool::separate();
         // A server of another cluster then only fails, and does not make the client ask which cluster is its own.
         let endpoint = endpoint.clone().with_cluster(caller.cluster.identity.id().or(endpoint.cluster()));
         Trial {
             endpoint,
             caller: Caller { pool, ..caller.clone() }.unbounded(),
             client: caller.clone(),
-            well_since: clock::read(),
+            well_since: clock::now(),
         }
     }
 
     /// Returns for how long the member has been well, or None if it fails.
     async fn check(&mut self) -> Option<Duration> {
-        let (started, connects) = (clock::read(), self.caller.pool.connects());
+        let (started, connects) = (clock::now(), self.caller.pool.connects());
         check(&self.caller, &self.endpoint, Question::Well, QUORUM_TIMEOUT).await.ok()?;
         if self.caller.pool.connects() != connects || self.is_slow(clock::since(started)).await {
-            self.well_since = clock::read();
+            self.well_since = clock::now();
             return Some(Duration::ZERO);
         }
         Some(clock::since(self.well_since))
@@ -99,7 +100,7 @@ pub async fn run(caller: Caller) {
                 trials.push(trial);
             } else if Box::pin(trial.is_safe()).await {
                 move_to(cluster, &trial.endpoint);
-                last_move = Some((trial.endpoint, clock::read()));
+                last_move = Some((trial.endpoint, clock::now()));
                 break;
             }
         }

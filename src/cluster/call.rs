@@ -52,8 +52,7 @@ pub async fn run<A: Attempt>(
 ) -> Result<Answered<A::Response>> {
     let config = caller.config();
     let context = caller.context.as_ref();
-    // Refreshes the cached time, because building a large request can be slow.
-    let started = clock::refresh();
+    let started = clock::now();
     let deadline = caller.deadline(started);
     let policy = attempt.policy();
     let is_limited = policy.length != Length::Unlimited;
@@ -153,7 +152,7 @@ pub async fn unless_interrupted<T>(
     closed: &Closing,
     future: impl Future<Output = T>,
 ) -> Result<T> {
-    let started = clock::refresh();
+    let started = clock::now();
     let mut interruption = pin!(interruption(context, closed, context.and_then(Context::deadline)));
     // As in `run`: nothing starts after an interruption, and a ready result wins.
     if let Poll::Ready(status) = poll_once(interruption.as_mut()).await {

@@ -3,7 +3,7 @@
 
 use std::ffi::CStr;
 use std::pin::{Pin, pin};
-use std::sync::{Arc, Weak};
+use std::sync::Arc;
 use std::task::Poll;
 use std::time::Instant;
 
@@ -46,8 +46,6 @@ pub struct Caller {
     pub tally: Option<Arc<Tally>>,
     /// Set for the request of a batch, which is no call itself.
     pub batch_progress: Option<Arc<BatchProgress>>,
-    /// Where the result of an asynchronous call goes. It is weak, because a task may outlive the application's future.
-    pub pending_result: Weak<PendingResult>,
 }
 
 impl Caller {
@@ -63,7 +61,6 @@ impl Caller {
             trace: None,
             tally: None,
             batch_progress: None,
-            pending_result: Weak::new(),
         }
     }
 
@@ -114,7 +111,7 @@ impl Caller {
             pool: &self.pool,
             own_cluster: &self.cluster,
             max_body: self.config().max_body,
-            carrier: self.config().carrier(),
+            carrier: self.config().v2_transport,
         }
     }
 

@@ -17,7 +17,7 @@ use crate::common::text;
 use crate::net::cluster_id::ClusterId;
 use crate::net::dialer::Dial;
 use crate::net::extra_headers::ExtraHeaders;
-use crate::net::http::carrier::{self, Carrier};
+use crate::net::http::carrier::Carrier;
 use crate::net::proxy::ProxySetting;
 use crate::net::tls::TlsSettings;
 use crate::net::url::Url;
@@ -179,11 +179,6 @@ impl Default for Config {
 }
 
 impl Config {
-    /// Whether reqwest or hyper carries the HTTP/1.1 requests that either could.
-    pub fn carrier(&self) -> Carrier {
-        carrier::for_client(self.v2_transport, self.dialer.is_some())
-    }
-
     /// Changes a setting and records whether the value was rejected.
     pub fn apply(&mut self, setting: Setting, change: impl FnOnce(&mut Config) -> Result<()>) -> Result<()> {
         match setting {

@@ -141,7 +141,7 @@ impl Health {
 
     /// Whether a call should try it before those that are down.
     pub fn is_healthy(&self) -> bool {
-        self.is_up() || self.is_worth_a_try(clock::read())
+        self.is_up() || self.is_worth_a_try(clock::now())
     }
 
     fn is_worth_a_try(&self, now: Instant) -> bool {
@@ -211,7 +211,7 @@ impl Cluster {
                 }
             }
             Evidence::Failure(symptom, error) | Evidence::LastFailure(symptom, error) => {
-                health.on_failure(symptom, clock::read());
+                health.on_failure(symptom, clock::now());
                 if let Some(route) = route
                     && !concerns_all_addresses(error)
                 {
@@ -238,7 +238,7 @@ impl Cluster {
         let is_detection =
             error.status() == Status::ApiNotServed && error.http_status() != 0 && self.protocol.get() == Protocol::Auto;
         let own = if is_detection { None } else { self.own_endpoint(url) };
-        let now = clock::read();
+        let now = clock::now();
         let of_endpoint = own.as_ref().and_then(|own| own.health().state_log.count_failure(Trouble::of(error), now));
         let is_cluster_down = is_last
             && own.is_some()
@@ -261,7 +261,7 @@ impl Cluster {
     #[cold]
     fn log_recovery(&self, url: &str) {
         let Some(own) = self.own_endpoint(url) else { return };
-        let now = clock::read();
+        let now = clock::now();
         let of_endpoint = own.health().state_log.count_recovery(now);
         let of_cluster = self.state_log.count_recovery(now);
         let line = match (of_endpoint, of_cluster) {
@@ -284,7 +284,7 @@ impl Health {
     /// For the tests of the selection, which have no cluster to report to.
     pub(super) fn set_symptom(&self, symptom: Option<Symptom>) {
         match symptom {
-            Some(symptom) => self.on_failure(symptom, clock::read()),
+            Some(symptom) => self.on_failure(symptom, clock::now()),
             None => _ = self.on_response(Proof::Quorum),
         }
     }
@@ -298,7 +298,7 @@ mod tests {
     const LONGEST_PAUSE: Duration = pauses::RECHECK.longest();
 
     fn down_with(symptom: Symptom) -> (Health, Instant) {
-        let (health, now) = (Health::default(), clock::read());
+        let (health, now) = (Health::default(), clock::now());
         health.on_failure(symptom, now);
         (health, now)
     }
@@ -307,11 +307,11 @@ mod tests {
     fn a_new_endpoint_is_tried_and_not_checked() {
         let health = Health::default();
         assert_eq!(
-            (health.state(), health.is_healthy(), health.claim_check(clock::read())),
+            (health.state(), health.is_healthy(), health.claim_check(clock::now())),
             (State::Unknown, true, false)
         );
         health.on_response(Proof::Alive);
-        assert_eq!((health.state(), health.is_healthy(), health.claim_check(clock::read())), (State::Up, true, false));
+        assert_eq!((health.state(), health.is_healthy(), health.claim_check(clock::now())), (State::Up, true, false));
     }
 
     #[test]

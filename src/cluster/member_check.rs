@@ -59,7 +59,7 @@ pub struct Check {
 impl Check {
     /// A check that has just ended.
     fn new(started_at: Instant, result: Result<u64, Error>) -> Check {
-        Check { started_at, ended_at: clock::read(), result }
+        Check { started_at, ended_at: clock::now(), result }
     }
 
     pub fn is_younger_than(&self, age: Duration) -> bool {
@@ -97,7 +97,7 @@ pub async fn explain_missing_grpc(caller: &Caller, endpoint: &Endpoint, budget: 
     if error.status() != Status::ApiNotServed || error.grpc_code() != 0 {
         return failed;
     }
-    let left = budget.share_end.or(budget.deadline).map(|end| end.saturating_duration_since(clock::read()) / 2);
+    let left = budget.share_end.or(budget.deadline).map(|end| end.saturating_duration_since(clock::now()) / 2);
     let timeout = left.map_or(DIAGNOSIS_TIMEOUT, |left| left.min(DIAGNOSIS_TIMEOUT));
     match clock::timeout(timeout, caller.cluster.probe.find_peer_port(&caller.unbounded(), endpoint)).await {
         Ok(Some(found)) => Failed::NotSent(error.with_message(found.message().to_owned())),
@@ -124,7 +124,7 @@ pub async fn shared_check(
     is_usable: impl FnOnce(&Check) -> bool,
     timeout: Duration,
 ) -> Check {
-    let asked_at = clock::read();
+    let asked_at = clock::now();
     let unshared = Mutex::default();
     let last_check = endpoint.last_checks().of(question).unwrap_or(&unshared);
     // The other caller may have a longer timeout.
@@ -143,7 +143,7 @@ pub async fn shared_check(
 
 async fn ask(caller: &Caller, endpoint: &Endpoint, question: Question, timeout: Duration) -> Check {
     let cluster = &caller.cluster;
-    let started_at = clock::read();
+    let started_at = clock::now();
     let route = endpoint.route();
     // A check must not wait for a permit that the endpoint's unanswered requests may hold.
     let result = cluster.probe.ask(&caller.unbounded(), endpoint, question, timeout).await;
@@ -169,7 +169,7 @@ pub fn evidence_of_quorum_read(started_at: Instant, error: Option<&Error>) -> Ev
 /// Fails unless the member recently belonged to the majority. This limits how stale its plain reads can be.
 pub async fn require_majority(caller: &Caller, endpoint: &Endpoint, budget: &Budget) -> Result<(), Error> {
     // Finishes within the share, so that a cluster without a majority yields this error and not an expired deadline.
-    let share = budget.share_end.and_then(|end| end.checked_duration_since(clock::read()));
+    let share = budget.share_end.and_then(|end| end.checked_duration_since(clock::now()));
     let timeout = share.unwrap_or(MAX_SHARE).mul_f64(0.8);
     let is_recent = |check: &Check| check.is_younger_than(MAX_PROOF_AGE);
     let check = shared_check(caller, endpoint, Question::Quorum, is_recent, timeout).await;

@@ -74,7 +74,7 @@ use self::ring::{Order, Ring};
 use self::state_log::StateLog;
 use self::watch::start::Starts;
 use crate::common::error::{Error, Result};
-use crate::common::log::{Level, Log};
+use crate::common::log::Level;
 use crate::common::metrics::Metrics;
 use crate::common::mutex::Mutex;
 use crate::common::secrets::{Credentials, Secrets};
@@ -82,7 +82,6 @@ use crate::net::connector::Connector;
 use crate::net::proxy::Proxies;
 use crate::net::tls::Tls;
 use crate::net::url::Url;
-use crate::rt::clock;
 use crate::rt::context::Closing;
 use crate::rt::poison::Poison;
 use crate::types::kv::range::ReceiptRange;
@@ -112,6 +111,8 @@ pub struct Cluster {
     pub secrets: Arc<Secrets>,
     origins: Arc<Mutex<Origins>>,
     pub closed: Closing,
+    /// Whether the application has asked for work that needs a thread.
+    pub has_background_work: AtomicBool,
     pub poison: Arc<Poison>,
     pub probe: Box<dyn Probe>,
 }
@@ -132,7 +133,7 @@ impl Cluster {
         let origins = Arc::new(Mutex::new(std::mem::take(&mut config.origins)));
         let log_origins = origins.clone();
         let log = config.log.translated(config.log_language).reworded(move |text| log_origins.lock().reword(text));
-        config.log = with_clock_update(log.redacted(&secrets));
+        config.log = log.redacted(&secrets);
         config.log_given();
         let order = if config.selection_mode == SelectionMode::Balanced { Order::lasting() } else { Order::Shuffled };
         let ring = Ring::new(config.endpoints.iter().cloned().map(Endpoint::new).map(Arc::new).collect(), order)?;
@@ -145,6 +146,7 @@ impl Cluster {
             releases: Releases::default(),
             supports_refresh: AtomicBool::new(false),
             has_unreported_path: AtomicBool::new(config.endpoints.iter().any(Url::has_path_or_query)),
+            has_background_work: AtomicBool::new(false),
             ring,
             streams: Streams::default(),
             starts_over_v2: Starts::default(),
@@ -219,36 +221,5 @@ impl Cluster {
         }
         self.identity.changed.notify_waiters();
         Ok(())
-    }
-}
-
-/// The time that the application's log callback takes must not count against the next server.
-fn with_clock_update(log: Log) -> Log {
-    log.followed_by(|| {
-        clock::refresh();
-    })
-}
-
-#[cfg(test)]
-#[cfg(unix)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_time_that_the_hook_takes_is_not_taken_from_what_follows() {
-        use std::time::{Duration, Instant};
-
-        use crate::rt::lane::Lanes;
-        use crate::rt::lane::admission::AnsweredBy;
-
-        let log = Log::new(Level::Debug, Arc::new(|_, _| std::thread::sleep(Duration::from_millis(5))));
-        let log = with_clock_update(log);
-        let logging = async {
-            log.write(Level::Debug, "slowly");
-            clock::now()
-        };
-        let began = Instant::now();
-        let now = Lanes::<()>::new(&Arc::default()).run(Some(AnsweredBy::Member), false, &|| None, |_| logging);
-        assert!(now.is_ok_and(|now| now.duration_since(began) >= Duration::from_millis(5)));
     }
 }

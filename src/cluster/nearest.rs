@@ -26,7 +26,7 @@ pub struct Race {
 impl Race {
     /// Starts a race if one is due.
     pub fn start(caller: &Caller, endpoints: &Endpoints) -> Option<Box<Race>> {
-        let started = clock::read();
+        let started = clock::now();
         if endpoints.list().len() < 2 || caller.is_background || !endpoints.ranking.lock().claim_race(started) {
             return None;
         }
@@ -50,7 +50,7 @@ impl Race {
     pub fn finish(self, caller: &Caller, endpoints: &Endpoints, answered: Option<&Arc<Endpoint>>) {
         let is_pinned =
             |endpoint: &&Arc<Endpoint>| endpoints.pinned().is_some_and(|pinned| Arc::ptr_eq(pinned, endpoint));
-        let (times, now) = (self.times.lock().clone(), clock::read());
+        let (times, now) = (self.times.lock().clone(), clock::now());
         let pinned_time = answered.filter(is_pinned).and_then(|pinned| endpoints.position_of(pinned)).map(|position| {
             times.get(position).copied().flatten().unwrap_or(now.saturating_duration_since(self.started))
         });

@@ -182,7 +182,7 @@ impl Retries {
         }
         let has_deadline = caller.context.as_ref().and_then(Context::deadline).is_some();
         let waits_for_ready = caller.waits_for_ready() && may_be_starting(&error);
-        while has_deadline || waits_for_ready || self.gives_up_at.is_none_or(|at| clock::read() < at) {
+        while has_deadline || waits_for_ready || self.gives_up_at.is_none_or(|at| clock::now() < at) {
             pause_after(caller, error.clone(), self.pauses.next_pause()).await?;
             if !ring.current().outage.was_just_seen() {
                 return Ok(());

@@ -89,7 +89,7 @@ impl StateLog {
     #[cold]
     pub fn fail(&self, log: &Log, trouble: Trouble, line: fmt::Arguments<'_>) {
         if log.is_enabled(Level::Warn) {
-            match self.count_failure(trouble, clock::read()) {
+            match self.count_failure(trouble, clock::now()) {
                 Some(repeats) => log.write(Level::Warn, &format!("{line}{repeats}")),
                 None => log.debug(line),
             }
@@ -99,7 +99,7 @@ impl StateLog {
     /// Logs the end of a failure that was logged.
     pub fn recover(&self, log: &Log, line: fmt::Arguments<'_>) {
         if self.is_failing()
-            && let Some(repeats) = self.count_recovery(clock::read())
+            && let Some(repeats) = self.count_recovery(clock::now())
         {
             log.write(Level::Info, &format!("{line}{repeats}"));
         }

@@ -1,9 +1,9 @@
-//! Panic injection and a count of takeovers, for the tests. Compiles to nothing without the `test-faults` feature.
+//! Panic injection, for the tests. Compiles to nothing without the `test-faults` feature.
 
 /// A point where a test can inject a panic.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Site {
-    /// A call runs, on the caller's lane or on the background thread.
+    /// A call runs.
     Call,
     /// The response to a keys call is decoded.
     Decode,
@@ -29,49 +29,8 @@ pub enum Site {
 #[inline(always)]
 pub fn here(_site: Site, _subject: &[u8]) {}
 
-#[cfg(not(feature = "test-faults"))]
-#[inline(always)]
-pub fn postponed(usual: std::time::Duration) -> std::time::Duration {
-    usual
-}
-
-#[cfg(not(feature = "test-faults"))]
-#[inline(always)]
-pub fn on_takeover() {}
-
 #[cfg(feature = "test-faults")]
 pub use armed::{here, panic_once};
-#[cfg(feature = "test-faults")]
-pub use takeovers::{count_takeovers, on_takeover, postponed};
-
-#[cfg(feature = "test-faults")]
-mod takeovers {
-    use std::cell::Cell;
-    use std::time::Duration;
-
-    thread_local! {
-        static INTERVAL: Cell<Option<Duration>> = const { Cell::new(None) };
-        static COUNT: Cell<usize> = const { Cell::new(0) };
-    }
-
-    /// Runs `calls`, and returns how often they took over their connection. No timer wakes a call within
-    /// `interval`. If servers and threads need far less, each takeover finds work for which nobody was woken.
-    pub fn count_takeovers(interval: Duration, calls: impl FnOnce()) -> usize {
-        INTERVAL.set(Some(interval));
-        COUNT.set(0);
-        calls();
-        INTERVAL.set(None);
-        COUNT.get()
-    }
-
-    pub fn postponed(usual: Duration) -> Duration {
-        usual.max(INTERVAL.get().unwrap_or_default())
-    }
-
-    pub fn on_takeover() {
-        COUNT.set(COUNT.get().wrapping_add(1));
-    }
-}
 
 #[cfg(feature = "test-faults")]
 mod armed {

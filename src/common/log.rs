@@ -56,17 +56,6 @@ impl Log {
         }))
     }
 
-    /// Wraps the sink so that `after` runs each time it returns.
-    pub fn followed_by(self, after: fn()) -> Log {
-        Log(self.0.map(|(max_level, sink)| {
-            let sink: Sink = Arc::new(move |level, message| {
-                sink(level, message);
-                after();
-            });
-            (max_level, sink)
-        }))
-    }
-
     /// Check this before building an expensive message.
     pub fn is_enabled(&self, level: Level) -> bool {
         self.0.as_ref().is_some_and(|(max_level, _)| level <= *max_level)

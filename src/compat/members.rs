@@ -155,7 +155,7 @@ impl Procedure for List {
 fn quorum_timeout(budget: &Budget) -> Duration {
     const LONGEST: Duration = Duration::from_secs(1);
     let left =
-        [budget.deadline, budget.share_end].map(|end| end.map(|end| end.saturating_duration_since(clock::read())));
+        [budget.deadline, budget.share_end].map(|end| end.map(|end| end.saturating_duration_since(clock::now())));
     left.into_iter().chain([budget.header_timeout]).flatten().map(|time| time / 2).fold(LONGEST, Duration::min)
 }
 

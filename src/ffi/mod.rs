@@ -2,8 +2,7 @@
 //! operating system, but nothing about etcd. `.clippy.toml` bans the raw operations elsewhere.
 //!
 //! For the C API it has handles, strings, sockets, out-parameters and panic catching. From the operating system it
-//! wraps socket polling, futexes, readiness descriptors, signal masks, the process id, the processor, the uptime and
-//! the pinning of the library.
+//! wraps readiness descriptors, signal masks, the process id, the uptime and the pinning of the library.
 //!
 //! Main types: `Handle` (ties an opaque C type to its Rust value, type tag and storage), `Counted` (a reference to an
 //! object that C and the library share) and `Readiness` (a descriptor or event that an event loop can watch).
@@ -11,18 +10,21 @@
 //! Start reading at `handle.rs`, then `strings.rs` and `panics.rs`: most exported functions use all three.
 #![allow(clippy::disallowed_methods)]
 
-#[cfg(all(target_os = "linux", target_pointer_width = "64"))]
-pub mod futex;
 pub mod handle;
 pub mod out;
 pub mod panics;
-#[cfg(unix)]
-pub mod poll;
 pub mod process;
 pub mod readiness;
 pub mod send_queue;
 #[cfg(unix)]
 pub mod sigpipe;
+/// Windows has no such signal.
+#[cfg(not(unix))]
+pub mod sigpipe {
+    pub fn suppressed<T>(body: impl FnOnce() -> T) -> T {
+        body()
+    }
+}
 pub mod socket;
 pub mod strings;
 pub mod thread;

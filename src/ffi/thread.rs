@@ -1,68 +1,57 @@
-//! What the library's threads need from the system: blocked signals, the number of their processor, and a library that
-//! is not unloaded while they run. A calling thread also blocks signals while it does I/O for other threads. On ELF
-//! systems a linker flag prevents unloading (build.rs).
+//! What the library's threads need from the system: blocked signals, and a library that is not unloaded while they run.
+//! On ELF systems a linker flag prevents unloading (build.rs).
 
-use crate::common::simulation;
+use std::thread::JoinHandle;
 
-/// Runs `body` with all signals blocked on this thread, then restores the mask. A thread spawned inside inherits the
-/// full mask, so no signal can ever reach it.
-pub fn with_signals_blocked<T>(body: impl FnOnce() -> T) -> T {
-    let _blocked = Blocked::all_except(&[]);
-    body()
-}
-
-/// Restores the thread's signal mask when dropped, which delivers the signals that arrived meanwhile.
-pub struct Blocked(#[cfg(unix)] libc::sigset_t);
-
-/// The signals that a thread's own instructions raise. If one is blocked, the process ends without its handler.
+/// Runs `body` with the signals from outside blocked on this thread, then restores the mask. A thread spawned inside
+/// inherits that mask, so no such signal can ever reach it.
 #[cfg(unix)]
-const SYNCHRONOUS: &[i32] = &[libc::SIGSEGV, libc::SIGBUS, libc::SIGFPE, libc::SIGILL, libc::SIGTRAP, libc::SIGSYS];
-#[cfg(not(unix))]
-const SYNCHRONOUS: &[i32] = &[];
+pub fn with_signals_blocked<T>(body: impl FnOnce() -> T) -> T {
+    /// A thread's own instructions raise these. If one is blocked, a crash in a callback bypasses the program's handler.
+    const SYNCHRONOUS: [i32; 7] =
+        [libc::SIGSEGV, libc::SIGBUS, libc::SIGFPE, libc::SIGILL, libc::SIGTRAP, libc::SIGSYS, libc::SIGABRT];
 
-impl Blocked {
-    /// Blocks the signals that come from outside this thread.
-    pub fn asynchronous() -> Option<Blocked> {
-        Blocked::all_except(SYNCHRONOUS)
-    }
-
-    #[cfg(unix)]
-    fn all_except(exceptions: &[i32]) -> Option<Blocked> {
-        // SAFETY: zeroed sets are valid, and the functions get pointers to them.
-        unsafe {
-            let (mut set, mut before): (libc::sigset_t, libc::sigset_t) = std::mem::zeroed();
-            libc::sigfillset(&raw mut set);
-            for signal in exceptions {
-                libc::sigdelset(&raw mut set, *signal);
-            }
-            (libc::pthread_sigmask(libc::SIG_BLOCK, &raw const set, &raw mut before) == 0).then(|| Blocked(before))
+    struct Restore(libc::sigset_t);
+    impl Drop for Restore {
+        fn drop(&mut self) {
+            // SAFETY: pthread_sigmask filled the set; a null third argument is allowed.
+            unsafe { libc::pthread_sigmask(libc::SIG_SETMASK, &raw const self.0, std::ptr::null_mut()) };
         }
     }
 
-    #[cfg(not(unix))]
-    fn all_except(_: &[i32]) -> Option<Blocked> {
-        Some(Blocked())
-    }
+    // SAFETY: zeroed sets are valid, and the functions get pointers to them.
+    let _restore = unsafe {
+        let (mut set, mut before): (libc::sigset_t, libc::sigset_t) = std::mem::zeroed();
+        libc::sigfillset(&raw mut set);
+        for signal in SYNCHRONOUS {
+            libc::sigdelset(&raw mut set, signal);
+        }
+        libc::pthread_sigmask(libc::SIG_BLOCK, &raw const set, &raw mut before);
+        Restore(before)
+    };
+    body()
 }
 
-#[cfg(unix)]
-impl Drop for Blocked {
-    fn drop(&mut self) {
-        // SAFETY: pthread_sigmask filled the set; a null third argument is allowed.
-        unsafe { libc::pthread_sigmask(libc::SIG_SETMASK, &raw const self.0, std::ptr::null_mut()) };
-    }
+#[cfg(not(unix))]
+pub fn with_signals_blocked<T>(body: impl FnOnce() -> T) -> T {
+    body()
 }
 
-/// The processor's number, which may have changed by the time it is used. Always 0 where the system does not tell.
-pub fn current_processor() -> usize {
-    if simulation::current().is_some() {
-        return 0;
-    }
-    #[cfg(target_os = "linux")]
-    // SAFETY: takes no pointers.
-    return usize::try_from(unsafe { libc::sched_getcpu() }).unwrap_or(0);
-    #[cfg(not(target_os = "linux"))]
-    0
+/// Asks the system, which also knows of a thread that it has ended by force.
+#[cfg(windows)]
+pub fn has_exited(thread: &JoinHandle<()>) -> bool {
+    use std::os::windows::io::AsRawHandle;
+
+    use windows_sys::Win32::Foundation::WAIT_OBJECT_0;
+    use windows_sys::Win32::System::Threading::WaitForSingleObject;
+
+    // SAFETY: the handle stays open as long as `thread` lives.
+    unsafe { WaitForSingleObject(thread.as_raw_handle(), 0) == WAIT_OBJECT_0 }
+}
+
+#[cfg(not(windows))]
+pub fn has_exited(thread: &JoinHandle<()>) -> bool {
+    thread.is_finished()
 }
 
 /// Pins the DLL, so that the last FreeLibrary does not unload it. Called before a thread is started.

@@ -13,6 +13,7 @@ use super::grpc::error::ConnectionError;
 use super::http::connection::Connection;
 use super::http::headers::Headers;
 use super::message::{Failure, HttpResponse, Request, Target};
+use super::pool::Pool;
 use super::progress::Progress;
 use super::url::Origin;
 use crate::common::error::Result;
@@ -58,7 +59,12 @@ pub trait OwnCluster: Sync {
     fn has_endpoint(&self, origin: &Origin) -> bool;
 
     fn query(&self) -> &dyn ClusterIdQuery;
+
+    /// Runs `work` as a task, which may outlast the current call.
+    fn spawn(&self, pool: Arc<Pool>, work: Work);
 }
+
+pub type Work = Box<dyn for<'a> FnOnce(Sender<'a>) -> BoxFuture<'a, ()> + Send>;
 
 impl Sender<'_> {
     /// Whether the server of an HTTP/1.1 connection must tell its id before it gets the request.

@@ -21,13 +21,10 @@ use super::transport::Transport;
 use super::url::{Address, Origin};
 use crate::common::error::{Error, Finding, Result};
 use crate::common::metrics::Metrics;
+use crate::common::simulation;
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::future::BoxFuture;
-#[cfg(unix)]
-use crate::rt::lane::socket::LaneSocket;
-#[cfg(unix)]
-use crate::rt::poll_set;
 
 /// Lets the kernel detect a dead host: it probes a silent connection every few seconds, and drops it after 30 seconds
 /// without an acknowledgement. Go starts probing after 30 seconds and gives up after minutes.
@@ -72,6 +69,13 @@ impl Connector {
     /// Returns the proxy that forwards requests for `origin`, if any. A tunnel does not count: it sees no requests.
     pub fn via(&self, origin: &Origin) -> Result<Option<Via>> {
         if origin.scheme.is_encrypted() { Ok(None) } else { self.proxies.via(origin) }
+    }
+
+    /// Whether a connection to `origin` is a real TCP socket of the library's, with no proxy between.
+    pub fn is_direct(&self, origin: &Origin) -> bool {
+        matches!((&origin.address, self.proxies.via(origin)), (Address::Tcp { .. }, Ok(None)))
+            && self.dialer.is_none()
+            && simulation::current().is_none()
     }
 
     /// Opens a socket to `origin`, or to the proxy that forwards its requests. `addresses` are those of `origin`.
@@ -308,26 +312,17 @@ fn set_socket_options(socket: &socket2::SockRef<'_>) -> io::Result<()> {
     Ok(())
 }
 
-/// Uses a lane's socket if this thread is running a lane, and a tokio socket otherwise.
 async fn connect_to(address: SocketAddr) -> io::Result<Transport> {
     #[cfg(feature = "test-simulation")]
-    if let Some(simulation) = crate::common::simulation::current() {
+    if let Some(simulation) = simulation::current() {
         return simulation.connect(address).await.map(Transport::from);
-    }
-    #[cfg(unix)]
-    if poll_set::is_on_lane() {
-        return LaneSocket::connect_tcp(address).await.map(Transport::from);
     }
     TcpStream::connect(address).await.map(Transport::from)
 }
 
 #[cfg(unix)]
 async fn connect_unix(origin: &Origin, path: &str) -> Result<Transport> {
-    let connected = match poll_set::is_on_lane() {
-        true => LaneSocket::connect_unix(path.as_ref()).await.map(Transport::from),
-        false => UnixStream::connect(path).await.map(Transport::from),
-    };
-    connected.map_err(|error| {
+    UnixStream::connect(path).await.map(Transport::from).map_err(|error| {
         connect_error(Status::Connect, origin, &error).with_finding(finding_of(&error)).caused_by(&error)
     })
 }
@@ -365,8 +360,6 @@ fn adopt(Dialed { socket, did_tls }: Dialed) -> io::Result<Transport> {
     socket.set_nosigpipe(true)?;
     let mut transport: Transport = match peer {
         #[cfg(unix)]
-        _ if poll_set::is_on_lane() => LaneSocket::adopt(socket)?.into(),
-        #[cfg(unix)]
         None => UnixStream::from_std(socket.into())?.into(),
         _ => TcpStream::from_std(socket.into())?.into(),
     };
@@ -376,7 +369,7 @@ fn adopt(Dialed { socket, did_tls }: Dialed) -> io::Result<Transport> {
 }
 
 /// Reports a failure to reach the proxy as an error of the endpoint `origin`.
-pub fn proxy_error(error: &Error, origin: &Origin) -> Error {
+fn proxy_error(error: &Error, origin: &Origin) -> Error {
     connect_error(error.status(), origin, format_args!("its proxy failed: {}", error.message()))
         .with_finding(error.finding())
         .with_system_code(error.system_code())

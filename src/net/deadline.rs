@@ -46,7 +46,7 @@ pub struct Budget {
 impl Budget {
     /// The budget of a read from one member, which its caller abandons after `timeout`.
     pub fn for_one_member(timeout: Duration) -> Budget {
-        let share = clock::read().checked_add(timeout);
+        let share = clock::now().checked_add(timeout);
         Budget { share_end: share, may_resend: true, ..Budget::default() }
     }
 

@@ -1,8 +1,9 @@
 //! One HTTP/1.1 request and its response, or the error for its failure. The point of failure decides whether the
 //! request may be sent again. The messages are in `http/error.rs`, and for TLS in `tls/advice.rs`.
 
+use std::pin::pin;
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use super::body::StreamingResponse;
 use super::cluster_check::OwnCluster;
@@ -22,7 +23,7 @@ use super::url::Origin;
 use crate::common::error::{Error, Finding};
 use crate::common::status::Status;
 use crate::rt::clock;
-use crate::rt::future::{BoxFuture, boxed_cold};
+use crate::rt::future::{BoxFuture, First, boxed_cold, first};
 
 /// How often one request has a server checked. After a stale connection, the next may lead to another server. One that
 /// closes them all would be checked for ever.
@@ -38,6 +39,26 @@ struct Way<'a> {
     budget: &'a Budget,
     /// When the request began.
     started: Instant,
+}
+
+/// A connection that sends nothing for this long, until its request is given up, has proved silent.
+const MIN_SILENCE: Duration = Duration::from_millis(200);
+
+/// The wait for the head of a response. A firewall that has forgotten its connection has forgotten the idle ones too, and
+/// each of them would cost another call.
+struct Wait<'a> {
+    pool: &'a Pool,
+    target: &'a Target,
+    progress: &'a Progress,
+    sent_at: Instant,
+}
+
+impl Drop for Wait<'_> {
+    fn drop(&mut self) {
+        if self.progress.received() == 0 && clock::since(self.sent_at) >= MIN_SILENCE {
+            self.pool.close_unproven(&self.target.origin, self.sent_at);
+        }
+    }
 }
 
 /// The resources and limits that all attempts of a call share.
@@ -105,7 +126,7 @@ impl Sender<'_> {
             self.require_privacy(target, has_secret).map_err(Failure::NotSent)?;
             let peer = via.as_ref().map_or(&target.origin, |via| &via.origin);
             let outgoing = Outgoing { request, target, via: via.as_ref(), extra_headers: &self.headers_for(target) };
-            let carrier = carrier::choose(self.carrier, self.pool.is_background(), request, target);
+            let carrier = carrier::choose(self.carrier, self.connector.is_direct(&target.origin), request, target);
             let way = Way { peer, target, carrier, budget, started };
             let judged_for = self.own_cluster.expected_id(target);
             let mut checks_left = MAX_CLUSTER_CHECKS;
@@ -124,9 +145,11 @@ impl Sender<'_> {
                 let written_before = connection.byte_counts().written();
                 let read_before = connection.byte_counts().read();
                 progress.start_sending(connection.byte_counts(), connection.route());
+                let wait = Wait { pool: self.pool, target, progress, sent_at: clock::now() };
                 let sending = within(budget.header_limit(started), connection.send(&outgoing, budget.may_resend));
                 let timed_out = |limit| failure(timeout(target, limit, started, "waiting for the answer"), progress);
                 let result = sending.await.map_err(timed_out)?;
+                drop(wait);
                 let is_stale = connection.is_reused()
                     && match &result {
                         // A server says this as it closes an idle connection, and it has crossed the request.
@@ -204,11 +227,24 @@ impl Sender<'_> {
         }
         let limit = budget.connect_limit(connect_started, started);
         self.pool.count_connect();
-        let connecting = within(limit, self.connector.connect(target, carrier));
+        let connecting = within(limit, boxed_cold(|| self.new_connection(way)));
         let mut connection = connecting.await.map_err(|limit| timeout(target, limit, started, "connecting"))??;
         suspend_if_expired(budget.deadline).await;
         connection.hold_permit(permit);
         Ok(connection)
+    }
+
+    /// Opens a connection, unless one that an earlier call has left is ready first.
+    async fn new_connection(&self, Way { target, carrier, budget, .. }: Way<'_>) -> Result<Box<Connection>, Error> {
+        fn open<'a>(sender: Sender<'a>, target: &'a Target) -> BoxFuture<'a, Result<Box<Connection>, Error>> {
+            sender.connector.connect(target, sender.carrier)
+        }
+        let sender = Sender { carrier, ..*self };
+        let opening = pin!(sender.open_in_task(target, budget, open, Pool::adopt));
+        match first(opening, pin!(self.pool.take_adopted(target, carrier))).await {
+            First::Left(opened) => opened,
+            First::Right(adopted) => Ok(adopted),
+        }
     }
 
     /// Waits for a permit in a bounded pool.

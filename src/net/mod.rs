@@ -7,8 +7,8 @@
 //! Start reading at `exchange.rs`, which also decides whether a request is sent again after a stale connection;
 //! `grpc/exchange.rs` sends a gRPC request. `progress.rs` tracks whether a byte was sent. The size of a response is
 //! limited in `body.rs` and `grpc/message.rs`, concurrent requests in `permits.rs`, and time in `deadline.rs`.
-//! `connector.rs` opens connections, at the address that `dns/addresses.rs` prefers, `pool.rs` keeps them between calls, and
-//! `idle.rs` decides when those are read and closed. `http/` puts HTTP/1.1 on reqwest or hyper.
+//! `connector.rs` opens connections, in a task of `opening_task.rs` and at the address that `dns/addresses.rs` prefers.
+//! `pool.rs` keeps them between calls, and `idle.rs` decides for how long. `http/` puts HTTP/1.1 on reqwest or hyper.
 //! `dialer.rs` gets the sockets from the application instead, if that has set a dialer.
 //! `cluster_check.rs` asks the server of a connection which cluster it belongs to.
 #![forbid(unsafe_code)]
@@ -28,6 +28,7 @@ pub mod grpc;
 pub mod http;
 mod idle;
 pub mod message;
+mod opening_task;
 pub mod permits;
 pub mod pool;
 pub mod progress;

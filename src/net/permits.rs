@@ -1,4 +1,4 @@
-//! Limits the concurrent requests to one endpoint on the background thread. Further requests wait in a queue. Otherwise
+//! Limits the concurrent requests to one endpoint. Further requests wait in a queue. Otherwise
 //! a thousand watches that read the history at the same moment would open thousands of connections.
 //! `dialer.rs` limits its threads in the same way.
 
@@ -10,7 +10,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use super::url::Origin;
 use crate::common::mutex::Mutex;
 
-/// Equal to the number of lanes.
+/// With three members, that leaves room in a process that is limited to 1024 descriptors.
 pub const PERMITS_PER_ORIGIN: usize = 64;
 
 /// Redirects can add any number of origins, so unused entries are dropped once the map is larger than this.

@@ -1,19 +1,20 @@
-//! The connections of one lane, or of the background thread: idle ones for HTTP/1.1, and channels for gRPC, which all
-//! lanes share.
+//! The connections of a client: idle ones for HTTP/1.1, and channels for gRPC.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Instant;
 
+use tokio::sync::Notify;
+
 use super::grpc::channels::Channels;
 use super::http::carrier::Carrier;
 use super::http::connection::Connection;
-use super::idle::{self, IdleHttp1};
+use super::idle::IdleHttp1;
 use super::message::Target;
 use super::permits::{Permit, PermitShare, Permits};
 use super::url::Origin;
-use crate::rt::caretaker::Caretaker;
-use crate::rt::resources::Resources;
+use crate::common::mutex::Mutex;
+use crate::rt::clock;
 
 pub struct Pool {
     inner: Arc<Inner>,
@@ -23,44 +24,36 @@ pub struct Pool {
     unbounded: OnceLock<Arc<Pool>>,
 }
 
+#[derive(Default)]
 struct Inner {
     http1: Arc<IdleHttp1>,
-    channels: Arc<Channels>,
+    channels: Channels,
     permits: Permits,
     connects: AtomicU64,
-    is_background: bool,
+    /// The origins to which a connection is opening whose call has ended. None if the pool wants no such connections.
+    orphans: Option<Mutex<Vec<Arc<Origin>>>>,
+    /// Notified when it has got such a connection for HTTP/1.1.
+    adopted: Notify,
 }
 
-impl Resources for Pool {
-    type Shared = Channels;
+/// Lets a connection go on opening without its call, until it is dropped.
+pub struct OrphanPlace<'a>(&'a Mutex<Vec<Arc<Origin>>>, Arc<Origin>);
 
-    fn for_all_lanes(caretaker: &Arc<Caretaker>) -> Arc<Channels> {
-        Channels::new(caretaker)
-    }
-
-    fn for_lane(channels: Arc<Channels>) -> Pool {
-        Pool::new(channels, false)
-    }
-
-    fn for_background(caretaker: &Arc<Caretaker>) -> Pool {
-        Pool::new(Channels::new(caretaker), true)
-    }
-
-    fn close_expired(&self, now: Instant) {
-        idle::close_expired(&self.inner.http1, &self.inner.channels, now);
+impl Drop for OrphanPlace<'_> {
+    fn drop(&mut self) {
+        self.0.lock().retain(|origin| *origin != self.1);
     }
 }
 
 impl Pool {
-    fn new(channels: Arc<Channels>, is_background: bool) -> Pool {
-        let http1 = IdleHttp1::new(channels.caretaker());
-        let inner = Inner { http1, channels, permits: Permits::default(), connects: AtomicU64::new(0), is_background };
-        Pool { inner: Arc::new(inner), is_bounded: is_background, unbounded: OnceLock::new() }
+    pub fn of_client() -> Arc<Pool> {
+        let inner = Arc::new(Inner { orphans: Some(Mutex::default()), ..Inner::default() });
+        Arc::new(Pool { inner, is_bounded: true, unbounded: OnceLock::new() })
     }
 
-    /// Returns an empty pool of the same client, for a task of the background thread that needs connections of its own.
-    pub fn separate(&self) -> Pool {
-        Pool::for_background(self.inner.channels.caretaker())
+    /// For a task that needs connections of its own.
+    pub fn separate() -> Arc<Pool> {
+        Arc::new(Pool { inner: Arc::default(), is_bounded: false, unbounded: OnceLock::new() })
     }
 
     /// Returns a view of this pool whose requests need no permit. It is for long-lived requests, and for the checks that
@@ -80,11 +73,6 @@ impl Pool {
 
     pub fn is_bounded(&self) -> bool {
         self.is_bounded
-    }
-
-    /// Whether it belongs to the background thread, and not to a lane.
-    pub fn is_background(&self) -> bool {
-        self.inner.is_background
     }
 
     /// How often a request has needed a new connection.
@@ -109,11 +97,44 @@ impl Pool {
     /// Takes an idle HTTP/1.1 connection.
     pub fn take(&self, target: &Target, carrier: Carrier) -> Option<Box<Connection>> {
         let fixed_address = target.addresses.as_ref().and_then(|addresses| addresses.fixed);
-        self.inner.http1.take(&target.origin, carrier, fixed_address)
+        self.inner.http1.take(&target.origin, carrier, fixed_address, clock::now())
     }
 
     pub fn put(&self, origin: &Arc<Origin>, connection: Box<Connection>) {
         self.inner.http1.put(origin, connection);
+    }
+
+    /// Returns None if another connection to `origin` goes on already. A dead host would otherwise get one for each call.
+    pub(super) fn admit_orphan(&self, origin: &Arc<Origin>) -> Option<OrphanPlace<'_>> {
+        let orphans = self.inner.orphans.as_ref()?;
+        let mut origins = orphans.lock();
+        if origins.contains(origin) {
+            return None;
+        }
+        origins.push(origin.clone());
+        Some(OrphanPlace(orphans, origin.clone()))
+    }
+
+    /// Keeps an HTTP/1.1 connection that has opened after its call had ended.
+    pub(super) fn adopt(&self, target: &Target, mut connection: Box<Connection>) {
+        connection.count_as_used();
+        self.put(&target.origin, connection);
+        self.inner.adopted.notify_waiters();
+    }
+
+    /// Waits for such a connection.
+    pub(super) async fn take_adopted(&self, target: &Target, carrier: Carrier) -> Box<Connection> {
+        loop {
+            self.inner.adopted.notified().await;
+            if let Some(connection) = self.take(target, carrier) {
+                return connection;
+            }
+        }
+    }
+
+    /// Closes the HTTP/1.1 connections to `origin` that have not been used since `since`.
+    pub(super) fn close_unproven(&self, origin: &Arc<Origin>, since: Instant) {
+        self.inner.http1.close_unproven(origin, since);
     }
 
     /// Channels stay open.
@@ -121,7 +142,7 @@ impl Pool {
         self.inner.http1.close_all();
     }
 
-    pub fn channels(&self) -> &Arc<Channels> {
+    pub fn channels(&self) -> &Channels {
         &self.inner.channels
     }
 }

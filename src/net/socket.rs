@@ -69,38 +69,11 @@ impl Socket {
         }
     }
 
-    /// Checks an idle HTTP/2 connection. Unlike in HTTP/1.1, input is allowed: the server may send control frames.
-    pub fn idle_state(&mut self) -> IdleState {
+    pub fn transport(&mut self) -> &mut Transport {
         match &mut self.stream {
-            Stream::Plain(transport) => match transport.peek() {
-                Ok(0) => IdleState::Closed,
-                Ok(_) => IdleState::Readable,
-                Err(error) if error.kind() == io::ErrorKind::WouldBlock => IdleState::Silent,
-                Err(_) => IdleState::Closed,
-            },
-            Stream::Tls(stream) => match drain_tls_records(stream) {
-                Ok(()) => IdleState::Silent,
-                Err(UnexpectedInput::Data) => IdleState::Readable,
-                Err(UnexpectedInput::End | UnexpectedInput::Refused(_)) => IdleState::Closed,
-            },
+            Stream::Plain(transport) => transport,
+            Stream::Tls(stream) => stream.get_mut().0,
         }
-    }
-
-    /// Reads what has arrived, on any thread and without the socket's runtime. Never blocks.
-    pub fn read_now(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        let length = match &mut self.stream {
-            Stream::Plain(transport) => transport.read_now(buffer)?,
-            Stream::Tls(stream) => match drain_tls_records(stream) {
-                Ok(()) => return Err(io::ErrorKind::WouldBlock.into()),
-                Err(UnexpectedInput::Data) => stream.get_mut().1.reader().read(buffer)?,
-                Err(UnexpectedInput::End) => 0,
-                Err(UnexpectedInput::Refused(refusal)) => {
-                    return Err(self.classify_tls_error(io::Error::new(io::ErrorKind::InvalidData, refusal)));
-                }
-            },
-        };
-        self.byte_counts.add_read(length);
-        Ok(length)
     }
 
     /// Replaces a write error with a pending TLS alert. A server sends the alert before it closes, but a write sees the
@@ -134,14 +107,6 @@ impl Socket {
         }
         error
     }
-}
-
-/// The state of a connection between two requests.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum IdleState {
-    Silent,
-    Readable,
-    Closed,
 }
 
 /// Bounds the reading of TLS records that a server sends on an idle connection.

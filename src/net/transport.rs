@@ -14,11 +14,7 @@ use tokio::net::UnixStream;
 use super::dns::addresses::Route;
 #[cfg(feature = "test-simulation")]
 use crate::common::simulation;
-#[cfg(unix)]
-use crate::ffi::poll;
 use crate::ffi::send_queue;
-#[cfg(unix)]
-use crate::rt::lane::socket::LaneSocket;
 
 /// The kernel is asked how far a request has got only while so much may be on its way, since that costs a system call.
 pub const LARGE_UPLOAD: u64 = 32 << 10;
@@ -90,13 +86,12 @@ pub struct Transport {
     pub is_relayed: bool,
     received: u64,
     is_handshaking: bool,
+    is_check_due: bool,
     /// Bytes read and written since the last yield or pending read.
     bytes_since_yield: usize,
 }
 
 enum SocketKind {
-    #[cfg(unix)]
-    Lane(LaneSocket),
     Tcp(TcpStream),
     #[cfg(unix)]
     Unix(UnixStream),
@@ -107,13 +102,6 @@ enum SocketKind {
 impl From<TcpStream> for Transport {
     fn from(stream: TcpStream) -> Transport {
         Transport::new(SocketKind::Tcp(stream))
-    }
-}
-
-#[cfg(unix)]
-impl From<LaneSocket> for Transport {
-    fn from(socket: LaneSocket) -> Transport {
-        Transport::new(SocketKind::Lane(socket))
     }
 }
 
@@ -141,6 +129,7 @@ impl Transport {
             is_relayed: false,
             received: 0,
             is_handshaking: false,
+            is_check_due: false,
             bytes_since_yield: 0,
         }
     }
@@ -159,7 +148,8 @@ impl Transport {
         Poll::Pending
     }
 
-    fn measure_upload(&self) {
+    /// Brings `ByteCounts::acknowledged` up to date.
+    pub fn measure_upload(&self) {
         let counts = &self.byte_counts;
         if counts.written() > counts.acknowledged() + LARGE_UPLOAD && !self.is_relayed {
             counts
@@ -176,11 +166,25 @@ impl Transport {
         self.socket().map_or(0, |socket| send_queue::length(&socket))
     }
 
-    /// Prepares for use by several calls in turn.
-    pub fn share(&mut self) {
-        #[cfg(unix)]
-        if let SocketKind::Lane(socket) = &mut self.kind {
-            socket.share();
+    /// Makes the next reads ask the kernel until it has nothing. tokio learns of input only when it looks at its sockets,
+    /// which it does not do between the calls of a lone caller.
+    pub fn check_for_input(&mut self) {
+        self.is_check_due = true;
+    }
+
+    fn poll_socket(&mut self, context: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
+        if self.is_check_due {
+            match self.read_now(buffer.initialize_unfilled()) {
+                Err(error) if error.kind() == io::ErrorKind::WouldBlock => self.is_check_due = false,
+                result => return Poll::Ready(result.map(|length| buffer.advance(length))),
+            }
+        }
+        match &mut self.kind {
+            SocketKind::Tcp(stream) => Pin::new(stream).poll_read(context, buffer),
+            #[cfg(unix)]
+            SocketKind::Unix(stream) => Pin::new(stream).poll_read(context, buffer),
+            #[cfg(feature = "test-simulation")]
+            SocketKind::Simulated(socket) => Pin::new(socket).poll_read(context, buffer),
         }
     }
 
@@ -195,21 +199,16 @@ impl Transport {
         self.is_handshaking = is_handshaking;
     }
 
-    /// Checks for input without consuming it. Never blocks, although a lane's socket does by default.
+    /// Checks for input without consuming it. Never blocks.
     pub fn peek(&self) -> io::Result<usize> {
         #[cfg(feature = "test-simulation")]
         if let SocketKind::Simulated(socket) = &self.kind {
             return socket.peek();
         }
-        let (socket, byte) = (self.socket().ok_or(io::ErrorKind::Unsupported)?, &mut [std::mem::MaybeUninit::uninit()]);
-        #[cfg(unix)]
-        let peeked = socket.recv_with_flags(byte, libc::MSG_PEEK | libc::MSG_DONTWAIT);
-        #[cfg(not(unix))]
-        let peeked = socket.peek(byte);
-        peeked
+        self.socket().ok_or(io::ErrorKind::Unsupported)?.peek(&mut [std::mem::MaybeUninit::uninit()])
     }
 
-    /// Reads from the kernel, whatever the socket's runtime or lane has seen so far. Never blocks.
+    /// Reads from the kernel, whatever the runtime has seen so far. Never blocks.
     pub fn read_now(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         #[cfg(feature = "test-simulation")]
         if let SocketKind::Simulated(socket) = &mut self.kind {
@@ -220,18 +219,12 @@ impl Transport {
             };
         }
         let socket = self.socket().ok_or(io::ErrorKind::Unsupported)?;
-        #[cfg(unix)]
-        let read = poll::receive(&socket, &mut ReadBuf::new(buffer), poll::Waiting::No);
-        #[cfg(not(unix))]
-        let read = io::Read::read(&mut &*socket, buffer);
-        read
+        io::Read::read(&mut &*socket, buffer)
     }
 
     /// None in the simulation.
     pub fn socket(&self) -> Option<socket2::SockRef<'_>> {
         match &self.kind {
-            #[cfg(unix)]
-            SocketKind::Lane(lane) => Some(socket2::SockRef::from(lane.socket())),
             SocketKind::Tcp(stream) => Some(socket2::SockRef::from(stream)),
             #[cfg(unix)]
             SocketKind::Unix(stream) => Some(socket2::SockRef::from(stream)),
@@ -246,15 +239,7 @@ impl AsyncRead for Transport {
         let transport = self.get_mut();
         ready!(transport.poll_yield(context));
         let before = buffer.filled().len();
-        let polled = match &mut transport.kind {
-            #[cfg(unix)]
-            SocketKind::Lane(socket) => Pin::new(socket).poll_read(context, buffer),
-            SocketKind::Tcp(stream) => Pin::new(stream).poll_read(context, buffer),
-            #[cfg(unix)]
-            SocketKind::Unix(stream) => Pin::new(stream).poll_read(context, buffer),
-            #[cfg(feature = "test-simulation")]
-            SocketKind::Simulated(socket) => Pin::new(socket).poll_read(context, buffer),
-        };
+        let polled = transport.poll_socket(context, buffer);
         let Poll::Ready(result) = polled else {
             transport.bytes_since_yield = 0;
             transport.measure_upload();
@@ -272,8 +257,6 @@ impl AsyncWrite for Transport {
         let transport = self.get_mut();
         ready!(transport.poll_yield(context));
         let polled = match &mut transport.kind {
-            #[cfg(unix)]
-            SocketKind::Lane(socket) => Pin::new(socket).poll_write(context, bytes),
             SocketKind::Tcp(stream) => Pin::new(stream).poll_write(context, bytes),
             #[cfg(unix)]
             SocketKind::Unix(stream) => poll_write_without_sigpipe(stream, context, bytes),
@@ -302,8 +285,6 @@ impl AsyncWrite for Transport {
 
     fn poll_shutdown(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         match &mut self.get_mut().kind {
-            #[cfg(unix)]
-            SocketKind::Lane(socket) => Pin::new(socket).poll_shutdown(context),
             SocketKind::Tcp(stream) => Pin::new(stream).poll_shutdown(context),
             #[cfg(unix)]
             SocketKind::Unix(stream) => Pin::new(stream).poll_shutdown(context),
@@ -337,7 +318,6 @@ mod tests {
     use std::net::TcpListener;
 
     use super::*;
-    use crate::rt::lane::driver::Driver;
 
     /// Reads until the transport yields.
     async fn read_in_one_poll(transport: &mut Transport) -> usize {
@@ -372,20 +352,13 @@ mod tests {
             assert!(written > 2 * MAX_BYTES_PER_POLL, "{written} bytes");
             peer
         };
-        let mut driver = Driver::new().expect("a driver");
-        let on_a_lane = async {
-            let mut transport = Transport::from(LaneSocket::connect_tcp(address).await.expect("connected"));
-            let _peer = fill();
-            read_in_one_poll(&mut transport).await
-        };
         let on_a_runtime = async {
             let mut transport = Transport::from(TcpStream::connect(address).await.expect("connected"));
             let _peer = fill();
             read_in_one_poll(&mut transport).await
         };
         let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build().expect("a runtime");
-        for read in [driver.block_on(|| on_a_lane, Some(&mut |_| {})), runtime.block_on(on_a_runtime)] {
-            assert!(read <= MAX_BYTES_PER_POLL + (16 << 10), "{read} bytes");
-        }
+        let read = runtime.block_on(on_a_runtime);
+        assert!(read <= MAX_BYTES_PER_POLL + (16 << 10), "{read} bytes");
     }
 }

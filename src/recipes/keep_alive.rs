@@ -42,7 +42,6 @@ impl KeepAlive {
         Ok(KeepAlive { key: memory::copy(key, "a key")?, options, ttl: Duration::from_secs(ttl.seconds()) })
     }
 
-    /// It runs on the background thread, so that it does not occupy a lane between refreshes.
     pub fn into_call(self) -> Call<()> {
         let call = Call::write(|mut dispatcher| {
             // Over v2, refreshes that are due together would otherwise open a connection each.
@@ -107,7 +106,7 @@ impl KeepAlive {
     /// Starts a second refresh if the first takes longer than `patience`. A silent connection needs the second, and a
     /// long link the first. Returns when the one that has succeeded was sent.
     async fn refresh_hedged(&self, dispatcher: Dispatcher, patience: Duration) -> Result<Duration> {
-        let (began, main) = (clock::read(), async { Ok(self.refresh(dispatcher.clone()).await) });
+        let (began, main) = (clock::now(), async { Ok(self.refresh(dispatcher.clone()).await) });
         // A refusal is an answer: the key is gone, or belongs to somebody else.
         let second = async {
             match self.refresh(dispatcher.clone()).await {

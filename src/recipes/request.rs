@@ -20,7 +20,7 @@ use crate::v3::{Api, kv};
 /// cluster needs all its time, so there only each try of `repeat` has that timeout.
 pub async fn with_timeout<T, F: Future<Output = Result<T>>>(api: &Api, send: impl FnOnce(Api) -> F) -> Result<T> {
     let context = api.caller.context.as_ref();
-    let left = context.and_then(Context::deadline).map(|deadline| deadline.saturating_duration_since(clock::read()));
+    let left = context.and_then(Context::deadline).map(|deadline| deadline.saturating_duration_since(clock::now()));
     let is_left_to_context = context.is_some() && api.caller.waits_for_ready();
     let timeout = api.config().request_timeout.filter(|_| !is_left_to_context);
     let timeout = timeout.filter(|timeout| left.is_none_or(|left| *timeout < left));

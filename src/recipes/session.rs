@@ -51,15 +51,14 @@ pub struct Session {
 }
 
 impl Session {
-    /// It counts as a read, because a failure leaves no lease behind. It leaves a connection on the background thread, which
-    /// the renewals can use if they get no other.
+    /// It counts as a read, because a failure leaves no lease behind.
     pub fn open_call(client: Arc<Client>, source: Source) -> Call<Arc<Session>> {
         let call = Call::read(move |dispatcher| async move {
             let session = Session::open(client, dispatcher.into_v3(), source).await?;
             session.lease.log_start(&session.client.cluster.config.log);
             Ok(session)
         });
-        call.native().without_lane()
+        call.native()
     }
 
     pub async fn open(client: Arc<Client>, api: Api, source: Source) -> Result<Arc<Session>> {

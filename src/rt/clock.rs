@@ -1,4 +1,4 @@
-//! The clock and timers, for both lanes and tokio runtimes. All other code reads the time here, so that the simulation
+//! The clock and timers. All other code reads the time here, so that the simulation
 //! can replace it.
 //!
 //! A deadline is a fixed point in time and always expires. A timeout limits how long a server may take, so it excludes
@@ -17,8 +17,6 @@ use tokio::sync::{Mutex, Notify};
 use tokio::task::coop::has_budget_remaining;
 
 use super::future::{First, first};
-#[cfg(unix)]
-use super::poll_set;
 use crate::common::simulation;
 use crate::common::simulation::{Branch, Simulation, reach};
 use crate::ffi::uptime;
@@ -27,25 +25,15 @@ use crate::ffi::uptime;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Elapsed;
 
-/// The current time. A lane caches it once per iteration, because reading the system clock costs about a hundred
-/// instructions. Call `refresh` first after lengthy work.
-pub fn now() -> Instant {
-    #[cfg(unix)]
-    if let Some(now) = poll_set::now() {
-        return now;
-    }
-    read()
-}
-
 /// Reads the system clock, which stops during a suspend.
 #[expect(clippy::disallowed_methods, reason = "this is the wrapper that other code must use")]
-pub fn read() -> Instant {
+pub fn now() -> Instant {
     simulation::current().map_or_else(Instant::now, Simulation::now)
 }
 
 /// The time that has passed on the system clock.
 pub fn since(earlier: Instant) -> Duration {
-    read().saturating_duration_since(earlier)
+    now().saturating_duration_since(earlier)
 }
 
 /// The time since the machine started. It keeps running during a suspend, as a lease on a server does.
@@ -59,18 +47,9 @@ pub fn wall_time() -> SystemTime {
     simulation::current().map_or_else(SystemTime::now, Simulation::wall_time)
 }
 
-/// Reads the system clock and updates the lane's cached time.
-pub fn refresh() -> Instant {
-    let now = read();
-    #[cfg(unix)]
-    poll_set::with(|set| set.now = now);
-    now
-}
-
 #[derive(Debug)]
 pub struct Sleep {
     at: Instant,
-    /// Unused on a lane.
     tokio_sleep: Option<Pin<Box<tokio::time::Sleep>>>,
     #[cfg(feature = "test-simulation")]
     simulated: Option<Pin<Box<dyn simulation::Timer>>>,
@@ -87,7 +66,7 @@ pub fn sleep_until(at: Instant) -> Sleep {
 
 /// Never completes if `duration` overflows the clock.
 pub async fn sleep(duration: Duration) {
-    match read().checked_add(duration) {
+    match now().checked_add(duration) {
         Some(at) => sleep_until(at).await,
         None => std::future::pending().await,
     }
@@ -116,12 +95,6 @@ impl Future for Sleep {
 
     #[expect(clippy::disallowed_methods, reason = "this is the wrapper that other code must use")]
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<()> {
-        #[cfg(unix)]
-        match poll_set::poll_timer(self.at) {
-            Some(true) => return Poll::Ready(()),
-            Some(false) => return Poll::Pending,
-            None => {}
-        }
         #[cfg(feature = "test-simulation")]
         if let Some(simulation) = simulation::current() {
             let (at, was_waiting) = (self.at, self.simulated.is_some());
@@ -136,7 +109,7 @@ impl Future for Sleep {
         let polled = sleep.as_mut().poll(context);
         // A future polled earlier can exhaust tokio's cooperative budget every time, and tokio's timers never fire
         // without budget. So check the clock directly in that case.
-        if polled.is_pending() && (has_budget_remaining() || at > read()) {
+        if polled.is_pending() && (has_budget_remaining() || at > now()) {
             return Poll::Pending;
         }
         if was_waiting {
@@ -147,10 +120,10 @@ impl Future for Sleep {
 }
 
 /// A timer that fires at least this late indicates a stall.
-pub(super) const MIN_STALL: Duration = Duration::from_millis(500);
+const MIN_STALL: Duration = Duration::from_millis(500);
 
 thread_local! {
-    /// When this thread last resumed after a stall.
+    /// When the runtime that this thread turns last resumed after a stall.
     pub static RESUMED_AT: Cell<Option<Instant>> = const { Cell::new(None) };
 }
 
@@ -174,12 +147,12 @@ pub fn wait_start(sent_at: Instant) -> Instant {
 const SLICES: u32 = 4;
 
 /// Shorter slices would be dominated by ordinary timer latency.
-pub(super) const MIN_SLICE: Duration = Duration::from_millis(50);
+const MIN_SLICE: Duration = Duration::from_millis(50);
 
 /// A timeout that does not blame a server for this process's stalls.
 ///
-/// It restarts after a stall, but only once: a task on a lane is suspended between any two calls and must still time
-/// out. Apart from that, each slice counts for its nominal length, however late its timer fires.
+/// It restarts after a stall, but only once: without a thread, a task stands still between any two calls and must
+/// still time out. Apart from that, each slice counts for its nominal length, however late its timer fires.
 #[derive(Debug)]
 pub struct Timeout {
     /// `None` if the timeout never expires.
@@ -224,8 +197,6 @@ impl Future for Timeout {
 
 /// Runs `future` under a `Timeout`. If both are ready, the future's result wins.
 pub async fn timeout<F: Future>(limit: Duration, future: F) -> Result<F::Output, Elapsed> {
-    // The cached time may be stale.
-    refresh();
     let mut timer = pin!(start_timeout(limit));
     match first(pin!(future), timer.as_mut()).await {
         First::Left(output) => {
@@ -268,7 +239,7 @@ impl UptimeTimers {
     async fn look_out(&self) {
         let mut clocks = self.clocks.lock().await;
         loop {
-            let (now, uptime) = (read(), uptime());
+            let (now, uptime) = (now(), uptime());
             let (then, uptime_then) = *clocks.get_or_insert((now, uptime));
             if uptime.saturating_sub(uptime_then) > now.saturating_duration_since(then) + MIN_SUSPEND {
                 *clocks = Some((now, uptime));
@@ -297,6 +268,54 @@ mod tests {
                 Poll::Pending
             });
             assert_eq!(timeout(LIMIT, greedy).await, Err(Elapsed));
+        });
+    }
+
+    fn run(test: impl Future<Output = ()>) {
+        tokio::runtime::Builder::new_current_thread().enable_time().build().expect("a runtime").block_on(test);
+    }
+
+    #[test]
+    fn patience_begins_again_after_a_standstill() {
+        run(async {
+            let began = now();
+            let mut timer = pin!(start_timeout(LIMIT));
+            let mut polls = 0;
+            std::future::poll_fn(|context| {
+                polls += 1;
+                if polls == 2 {
+                    std::thread::sleep(MIN_STALL + LIMIT);
+                }
+                timer.as_mut().poll(context)
+            })
+            .await;
+            assert!(since(began) >= MIN_STALL + 2 * LIMIT, "{:?}", since(began));
+            assert!(wait_start(began) > began + MIN_STALL);
+        });
+    }
+
+    #[test]
+    fn patience_ends_though_every_part_of_it_is_a_standstill() {
+        run(async {
+            let mut timer = pin!(start_timeout(MIN_SLICE));
+            std::future::poll_fn(|context| {
+                std::thread::sleep(MIN_STALL + MIN_SLICE);
+                timer.as_mut().poll(context)
+            })
+            .await;
+        });
+    }
+
+    #[test]
+    fn patience_ends_and_that_without_end_does_not() {
+        run(async {
+            for limit in [Duration::ZERO, LIMIT / 100, LIMIT / 5, LIMIT] {
+                let began = now();
+                assert_eq!(timeout(limit, std::future::pending::<()>()).await, Err(Elapsed));
+                assert!(since(began) >= limit, "{limit:?}: {:?}", since(began));
+            }
+            assert_eq!(timeout(Duration::MAX, async { 7 }).await, Ok(7));
+            assert_eq!(timeout(LIMIT, timeout(Duration::MAX, std::future::pending::<()>())).await, Err(Elapsed));
         });
     }
 }

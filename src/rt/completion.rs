@@ -12,9 +12,6 @@ use super::waiting::wait_while;
 /// Schedules the application's callback. Called with no lock held.
 pub type Notifier = Box<dyn FnOnce() + Send>;
 
-/// Tells its owner, by being dropped, that a result is no longer waiting.
-pub type Guard = Arc<dyn Send + Sync>;
-
 pub struct Completion<T> {
     state: Mutex<CompletionState<T>>,
     completed: Condvar,
@@ -25,8 +22,6 @@ struct CompletionState<T> {
     notifier: NotifierState,
     /// The number of waiting threads. Notifying when there are none would cost a system call per call.
     waiting: usize,
-    /// Dropped when the result is taken.
-    guard: Option<Guard>,
 }
 
 enum ResultState<T> {
@@ -54,8 +49,7 @@ pub struct AlreadyRegistered;
 
 impl<T> Default for Completion<T> {
     fn default() -> Completion<T> {
-        let state =
-            CompletionState { result: ResultState::Pending, notifier: NotifierState::None, waiting: 0, guard: None };
+        let state = CompletionState { result: ResultState::Pending, notifier: NotifierState::None, waiting: 0 };
         Completion { state: Mutex::new(state), completed: Condvar::new() }
     }
 }
@@ -118,21 +112,10 @@ impl<T: Send + 'static> Completion<T> {
         !state.is_pending()
     }
 
-    /// Keeps `guard` until the result is taken, or nobody can take it any more.
-    pub fn keep_until_taken(&self, guard: Guard) {
-        let replaced = self.state.lock().guard.replace(guard);
-        drop(replaced);
-    }
-
     pub fn take(&self) -> Taken<T> {
         let mut state = self.state.lock();
         match std::mem::replace(&mut state.result, ResultState::Taken) {
-            ResultState::Ready(result) => {
-                let guard = state.guard.take();
-                drop(state);
-                drop(guard);
-                Taken::Result(result)
-            }
+            ResultState::Ready(result) => Taken::Result(result),
             ResultState::Taken => Taken::Already,
             ResultState::Pending => {
                 state.result = ResultState::Pending;
@@ -186,18 +169,6 @@ mod tests {
         assert_eq!(completion.take(), Taken::Result(1));
         assert_eq!(completion.take(), Taken::Already);
         assert!(completion.is_ready() && completion.wait(None), "what was taken is no secret");
-    }
-
-    #[test]
-    fn a_guard_is_kept_until_the_result_is_taken() {
-        let completion = Arc::new(Completion::default());
-        let guard = Arc::new(());
-        completion.keep_until_taken(guard.clone());
-        assert_eq!(completion.take(), Taken::NotReady);
-        completion.complete(1);
-        assert_eq!(Arc::strong_count(&guard), 2);
-        assert_eq!(completion.take(), Taken::Result(1));
-        assert_eq!(Arc::strong_count(&guard), 1);
     }
 
     #[test]

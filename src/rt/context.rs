@@ -1,11 +1,8 @@
 //! Go's context: a tree of cancellations and deadlines. A forked child does not touch an inherited tree, because a
 //! thread of the parent may have held its locks at the fork.
 //!
-//! `Context::cancel` wakes every call that awaits `Context::cancelled`, as `cluster/call.rs` does. For a blocking call
-//! the waker is in `lane/wakeup.rs`, which ends the thread's wait for its sockets.
-//!
-//! `Closing` ends all calls of a client. Every call checks it on every poll, so a call on a lane only reads a flag and
-//! relies on `Lanes::wake_all`. Only futures that run elsewhere register a waker.
+//! `Context::cancel` wakes every call that awaits `Context::cancelled`, as `cluster/call.rs` does. `Closing` ends all calls
+//! of a client.
 
 use std::future::Future;
 use std::pin::pin;
@@ -20,8 +17,6 @@ use super::clock::CHECK_INTERVAL;
 use super::context_end::Listeners;
 use super::future::first;
 use super::ownership::{Dependent, End, Loss, Ownership};
-#[cfg(unix)]
-use super::poll_set;
 use crate::common::status::Status;
 use crate::ffi::process;
 
@@ -61,12 +56,12 @@ impl Context {
     /// A timeout of zero or less has already expired. One that overflows the clock never expires.
     pub fn with_timeout_ms(parent: Option<&Context>, ms: i64) -> Context {
         let timeout = Duration::from_millis(u64::try_from(ms).unwrap_or(0));
-        Context::with_deadline(parent, clock::read().checked_add(timeout))
+        Context::with_deadline(parent, clock::now().checked_add(timeout))
     }
 
     /// A context for one call, so that the call can be cancelled without cancelling `parent`.
     pub fn for_call(parent: Option<&Context>, timeout: Option<Duration>) -> Context {
-        let now = clock::read();
+        let now = clock::now();
         Context::with_deadline(parent, timeout.and_then(|timeout| now.checked_add(timeout))).of_call_since(now)
     }
 
@@ -181,10 +176,10 @@ impl Context {
         self.check_ownerships();
         let deadline_passed = |at: Instant| self.0.deadline.is_some_and(|deadline| deadline <= at);
         if self.0.token.is_cancelled() {
-            let (cancelled_at, status) = self.earliest_cancellation().unwrap_or((clock::read(), Status::Canceled));
+            let (cancelled_at, status) = self.earliest_cancellation().unwrap_or((clock::now(), Status::Canceled));
             return if deadline_passed(cancelled_at) { Status::DeadlineExceeded } else { status };
         }
-        if self.0.deadline.is_some() && deadline_passed(clock::read()) { Status::DeadlineExceeded } else { Status::Ok }
+        if self.0.deadline.is_some() && deadline_passed(clock::now()) { Status::DeadlineExceeded } else { Status::Ok }
     }
 
     fn earliest_cancellation(&self) -> Option<(Instant, Status)> {
@@ -239,7 +234,7 @@ impl Context {
 
 impl Node {
     fn cancel(&self, status: Status) {
-        self.cancellation.get_or_init(|| (clock::read(), status));
+        self.cancellation.get_or_init(|| (clock::now(), status));
         self.token.cancel();
     }
 }
@@ -273,7 +268,6 @@ pub struct Closing {
 }
 
 impl Closing {
-    /// The caller must call `Lanes::wake_all` afterwards.
     pub fn close(&self) {
         self.is_closed.store(true, Ordering::SeqCst);
         self.token.cancel();
@@ -289,13 +283,6 @@ impl Closing {
     }
 
     pub async fn closed(&self) {
-        #[cfg(unix)]
-        if poll_set::is_on_lane() {
-            return std::future::poll_fn(|_| {
-                if self.is_closed() { std::task::Poll::Ready(()) } else { std::task::Poll::Pending }
-            })
-            .await;
-        }
         self.token.cancelled().await;
     }
 }
@@ -307,8 +294,6 @@ mod tests {
     use std::thread;
 
     use super::*;
-    use crate::rt::lane::Lanes;
-    use crate::rt::lane::admission::AnsweredBy;
     use crate::rt::park::wait_until;
 
     #[test]
@@ -370,22 +355,13 @@ mod tests {
     }
 
     #[test]
-    fn whoever_waits_for_the_end_of_a_client_hears_of_it_on_a_lane_and_elsewhere() {
-        let (closing, lanes) = (Arc::new(Closing::default()), Lanes::<()>::new(&Arc::default()));
-        let on_a_lane = {
-            let (closing, lanes) = (closing.clone(), lanes.clone());
-            thread::spawn(move || {
-                lanes.run(Some(AnsweredBy::Member), false, &|| None, |_| async move { closing.closed().await }).is_ok()
-            })
-        };
-        let elsewhere = {
-            let closing = closing.clone();
-            thread::spawn(move || wait_until(pin!(closing.closed()), None).is_some())
-        };
+    fn whoever_waits_for_the_end_of_a_client_hears_of_it() {
+        let closing = Arc::new(Closing::default());
+        let awaited = closing.clone();
+        let waiting = thread::spawn(move || wait_until(pin!(awaited.closed()), None).is_some());
         thread::yield_now();
         closing.close();
-        lanes.wake_all();
-        assert!(on_a_lane.join().expect("no panic") && elsewhere.join().expect("no panic"));
+        assert!(waiting.join().expect("no panic"));
         assert!(closing.is_closed() && closing.token().is_cancelled());
     }
 }

@@ -48,8 +48,8 @@ pub fn wait(context: &Context, timeout: PollTimeout) -> Result<()> {
     if !has_ended(context)? && !matches!(timeout, PollTimeout::Zero) {
         callback::check_may_block()?;
         let until = if let PollTimeout::Until(until) = timeout { Some(until) } else { None };
-        while !has_ended(context)? && until.is_none_or(|until| clock::read() < until) {
-            let next_check = context.check_ownerships().map(|pause| clock::read() + pause);
+        while !has_ended(context)? && until.is_none_or(|until| clock::now() < until) {
+            let next_check = context.check_ownerships().map(|pause| clock::now() + pause);
             park::wait_until(context.cancelled(), [until, context.deadline(), next_check].into_iter().flatten().min());
         }
     }
@@ -180,7 +180,7 @@ impl Alarms {
     fn run(&self) {
         let mut state = self.state.lock();
         while let Some(key) = state.earliest() {
-            let remaining = key.0.saturating_duration_since(clock::read());
+            let remaining = key.0.saturating_duration_since(clock::now());
             if !remaining.is_zero() {
                 state = self.changed.wait_timeout(state, remaining).unwrap_or_else(PoisonError::into_inner).0;
             } else if let Some(waker) = state.wakers.remove(&key) {

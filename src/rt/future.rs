@@ -1,4 +1,4 @@
-//! Future combinators that work on a lane: race, bounded join and boxing.
+//! Future combinators: race, bounded join and boxing.
 
 use super::clock;
 
@@ -53,8 +53,6 @@ pub type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
 /// Runs `futures`, at most `max_running` at a time, and appends their outputs to `results` in order of completion.
 /// Stops at the first failure.
-///
-/// Every poll polls all running futures, as a lane requires.
 pub async fn join_bounded<T, E, F: Future<Output = Result<T, E>>>(
     mut futures: impl Iterator<Item = F>,
     max_running: usize,

@@ -1,4 +1,4 @@
-//! Brings tasks to the background thread. One wakeup covers all that arrive while the thread is busy, whereas spawning on
+//! Brings tasks to a client's runtime. One wakeup covers all that arrive while it is busy, whereas spawning on
 //! the runtime directly would write to its descriptor for each task.
 
 use std::pin::Pin;
@@ -14,9 +14,9 @@ pub struct Inbox(Mutex<InboxState>);
 #[derive(Default)]
 struct InboxState {
     tasks: Vec<BoxedTask>,
-    /// Set while the background thread waits for tasks.
+    /// Set while the runtime waits for tasks.
     waker: Option<Waker>,
-    /// The thread no longer takes tasks.
+    /// The runtime no longer takes tasks.
     is_closed: bool,
 }
 

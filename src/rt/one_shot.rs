@@ -23,7 +23,12 @@ pub fn block_on<T: Send + 'static>(future: impl Future<Output = T> + Send + 'sta
 /// of a C++ global.
 pub fn can_start_runtime() -> bool {
     // tokio's own storage looks intact if the thread has never used it, and a runtime also needs the standard library's.
-    Handle::try_current().is_err_and(|error| error.is_missing_context()) && panics::catch(std::thread::current).is_ok()
+    Handle::try_current().is_err_and(|error| error.is_missing_context()) && has_thread_storage()
+}
+
+/// Whether the standard library still has its storage for this thread.
+pub fn has_thread_storage() -> bool {
+    panics::catch(std::thread::current).is_ok()
 }
 
 fn drive<T>(future: impl Future<Output = T>) -> Result<T> {

@@ -1,10 +1,6 @@
-//! Spawns a task alongside the current call: on its lane, where the task is suspended between calls, or on the current
-//! tokio runtime.
+//! Spawns a task beside the current one. While a client has no thread, that task stands still between blocking calls.
 
-use std::pin::Pin;
-
-#[cfg(unix)]
-use super::poll_set;
+use super::inbox::BoxedTask;
 use crate::common::simulation;
 
 pub fn spawn(task: impl Future<Output = ()> + Send + 'static) {
@@ -12,14 +8,9 @@ pub fn spawn(task: impl Future<Output = ()> + Send + 'static) {
 }
 
 #[expect(clippy::disallowed_methods, reason = "this is the wrapper that other code must use")]
-pub(super) fn spawn_boxed(task: Pin<Box<dyn Future<Output = ()> + Send>>) {
-    if let Some(simulation) = simulation::current() {
-        return simulation.spawn(task);
+pub(super) fn spawn_boxed(task: BoxedTask) {
+    match simulation::current() {
+        Some(simulation) => simulation.spawn(task),
+        None => drop(tokio::spawn(task)),
     }
-    #[cfg(unix)]
-    if poll_set::is_on_lane() {
-        poll_set::with(|set| set.tasks.push(task));
-        return;
-    }
-    tokio::spawn(task);
 }

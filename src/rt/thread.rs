@@ -1,5 +1,5 @@
-//! Starts the library's threads. Each has a name and blocks all signals, so that the application's signal handlers
-//! never run on it.
+//! Starts the library's threads. Each has a name, and blocks the signals that come from outside, so that the
+//! application's handlers for those never run on it.
 
 use std::io;
 use std::sync::Arc;
@@ -73,12 +73,19 @@ impl JoinableThread {
         if self.alive.wait_for_zero(until) > 0 {
             return false;
         }
-        // Only joining ensures that its stack is freed and its last descriptors are closed. Hold the lock, so that
-        // every caller waits for that.
+        // Only joining ensures that its stack is freed. Hold the lock, so that every caller waits for that. On Windows a
+        // thread needs the loader's lock to end, which a destructor that closes the client holds.
         let mut handle = self.handle.lock();
-        if let Some(handle) = handle.take() {
+        if let Some(handle) = handle.take()
+            && cfg!(not(windows))
+        {
             let _ = handle.join();
         }
         true
+    }
+
+    /// Whether the system has ended the thread in the middle of its work.
+    pub fn was_killed(&self) -> bool {
+        self.handle.lock().as_ref().is_some_and(|handle| thread::has_exited(handle) && !handle.is_finished())
     }
 }

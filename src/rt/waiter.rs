@@ -1,5 +1,5 @@
 //! Lets the blocking and the asynchronous form of a wait share one body, which awaits nothing but `Waiter::until`. The
-//! blocking form then needs neither a lane nor the background thread.
+//! blocking form then needs no task.
 
 use std::pin::pin;
 use std::time::Instant;

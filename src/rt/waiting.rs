@@ -27,7 +27,7 @@ pub fn wait_while<'a, T>(
             state = changed.wait(state).unwrap_or_else(PoisonError::into_inner);
             continue;
         };
-        let remaining = until.saturating_duration_since(clock::read());
+        let remaining = until.saturating_duration_since(clock::now());
         if remaining.is_zero() {
             break;
         }

@@ -57,7 +57,7 @@ pub async fn read_with_quorum(
     let options = GetOptions { quorum: Some(true), ..GetOptions::default() };
     let operation = Operation::Get { key: ABSENT_KEY, options: &options };
     let mut request = keys::request::keys_request(&caller.config().keys, &operation, None)?;
-    let started = clock::read();
+    let started = clock::now();
     let mut remaining = timeout;
     for path in known.candidates(&request.path) {
         // Before the read, so that a probe which runs out of time is continued by the next.

@@ -220,6 +220,7 @@ impl EndpointAttempt<'_> {
         let request = GrpcRequest {
             effect,
             is_streaming: method == method::LEASE_KEEP_ALIVE,
+            stays_open: method == method::LEASE_KEEP_ALIVE,
             needs_leader: self.budget.needs_leader
                 || (effect.is_write() && has_other_choice && method != method::MEMBER_PROMOTE),
             traceparent: self.api.caller.traceparent(),

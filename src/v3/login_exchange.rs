@@ -4,7 +4,7 @@
 use std::pin::pin;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use http::HeaderValue;
 
@@ -18,7 +18,6 @@ use crate::cluster::endpoint::ServerKey;
 use crate::common::error::{Error, one_line};
 use crate::common::log::Level;
 use crate::common::secrets::Credentials;
-use crate::common::silence::Silence;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::deadline::{Budget, MAX_WAIT};
@@ -36,10 +35,8 @@ const MAX_LIMIT: Duration = Duration::from_secs(40);
 /// their oldest, none would ever get a token.
 const OVERTIME: Duration = MAX_WAIT;
 
-/// A task on a lane stands still between calls. An exchange shows that it runs at these intervals, and is replaced
-/// after callers have waited for `MAX_STANDSTILL` without such a sign.
+/// How often an exchange, or a call that waits for one, looks whether another has brought a token.
 pub(super) const HEARTBEAT: Duration = Duration::from_millis(250);
-const MAX_STANDSTILL: Duration = Duration::from_millis(750);
 
 #[derive(Debug)]
 pub(super) struct Exchange {
@@ -49,7 +46,6 @@ pub(super) struct Exchange {
     pub outdated: Option<Arc<Login>>,
     limit: Duration,
     is_overdue: AtomicBool,
-    standstill: Silence,
     failure: OnceLock<AttemptError>,
 }
 
@@ -68,7 +64,6 @@ impl Exchange {
             outdated,
             limit: overdue.map_or(FIRST_LIMIT, |overdue| (2 * overdue.limit).min(MAX_LIMIT)),
             is_overdue: AtomicBool::new(false),
-            standstill: Silence::default(),
             failure: OnceLock::new(),
         }
     }
@@ -85,8 +80,8 @@ impl Exchange {
         self.failure.get()
     }
 
-    pub fn is_worth_waiting_for(&self, now: Instant) -> bool {
-        self.failure().is_none() && !self.is_overdue() && !self.standstill.has_reached(MAX_STANDSTILL, now, now)
+    pub fn is_worth_waiting_for(&self) -> bool {
+        self.failure().is_none() && !self.is_overdue()
     }
 
     /// Starts the task, at the endpoint of `caller`.
@@ -103,12 +98,7 @@ impl Exchange {
             let member = api.at_member(&endpoint, budget);
             let attempt = EndpointAttempt { credentials: None, ..member.attempt() };
             let (mut request, mut supervision) = (Box::pin(self.send(&attempt)), pin!(self.supervise(&attempt)));
-            let mut running = pin!(first(request.as_mut(), supervision.as_mut()));
-            let ended = std::future::poll_fn(|context| {
-                self.standstill.end();
-                running.as_mut().poll(context)
-            });
-            match ended.await {
+            match first(request.as_mut(), supervision.as_mut()).await {
                 First::Left(Ok(login)) => api.state.logins.store(&self, login),
                 First::Left(Err(failure)) => _ = self.failure.set(failure),
                 First::Right(()) => {}
@@ -137,7 +127,7 @@ impl Exchange {
     }
 
     async fn send(&self, attempt: &EndpointAttempt<'_>) -> Result<Login> {
-        let (url, mut sent_at) = (attempt.endpoint.url(), clock::read());
+        let (url, mut sent_at) = (attempt.endpoint.url(), clock::now());
         attempt.api.config().log.write(Level::Debug, &format!("logs in at {url}"));
         let (name, password) = (self.credentials.username().to_owned(), self.credentials.password().to_owned());
         let given = Login::given(&self.credentials);
@@ -147,7 +137,7 @@ impl Exchange {
         let mut sending = pin!(attempt.send_with_token(method::AUTHENTICATE, &request, None));
         // The wait for a connection does not show that etcd is busy.
         let answered = std::future::poll_fn(|context| {
-            sent_at = if attempt.progress.is_sent() { sent_at } else { clock::read() };
+            sent_at = if attempt.progress.is_sent() { sent_at } else { clock::now() };
             sending.as_mut().poll(context)
         });
         let answered = answered.await;

@@ -85,7 +85,7 @@ impl EndpointAttempt<'_> {
     }
 
     async fn new_login(&self, credentials: &Credentials, outdated: Option<&Arc<Login>>) -> Result<Arc<Login>> {
-        let started = clock::read();
+        let started = clock::now();
         self.progress.set_logging_in(true);
         let login = within(self.budget.header_limit(started), self.wait_for_exchanges(credentials, outdated)).await;
         self.progress.set_logging_in(false);
@@ -96,7 +96,7 @@ impl EndpointAttempt<'_> {
     }
 
     async fn wait_for_exchanges(&self, credentials: &Credentials, outdated: Option<&Arc<Login>>) -> Result<Arc<Login>> {
-        let (logins, is_background, started) = (&self.api.state.logins, self.api.caller.is_background, clock::read());
+        let (logins, is_background, started) = (&self.api.state.logins, self.api.caller.is_background, clock::now());
         // The exchange that was running at first. It may have failed for a reason that was gone before this wait began.
         let (mut earlier, mut is_first): (Option<Arc<Exchange>>, bool) = (None, true);
         loop {
@@ -184,7 +184,7 @@ impl EndpointAttempt<'_> {
         let now = clock::now();
         if !login.is_trusted(now, self.api.cluster().identity.id())
             // Otherwise the attempts at a frozen member could take every turn.
-            && !self.api.state.logins.is_running_at(self.endpoint, now)
+            && !self.api.state.logins.is_running_at(self.endpoint)
             && login.silence.has_reached(MAX_SILENCE, sent_at, now)
         {
             self.start_login(Some(login));
@@ -263,9 +263,9 @@ impl Logins {
         next
     }
 
-    fn is_running_at(&self, endpoint: &Endpoint, now: Instant) -> bool {
+    fn is_running_at(&self, endpoint: &Endpoint) -> bool {
         let is_running =
-            |exchange: &Arc<Exchange>| exchange.server == endpoint.server_key() && exchange.is_worth_waiting_for(now);
+            |exchange: &Arc<Exchange>| exchange.server == endpoint.server_key() && exchange.is_worth_waiting_for();
         self.users.lock().iter().flat_map(|user| &user.exchanges).any(is_running)
     }
 
@@ -308,7 +308,7 @@ impl User {
             return Next::Fail(refusal.clone());
         }
         let previous = self.exchanges.iter().find(|exchange| exchange.server == *server).cloned();
-        if let Some(running) = previous.as_ref().filter(|previous| previous.is_worth_waiting_for(now)) {
+        if let Some(running) = previous.as_ref().filter(|previous| previous.is_worth_waiting_for()) {
             return Next::Await(running.clone());
         }
         let exchange = Arc::new(Exchange::new(&self.credentials, server, self.last.clone(), previous.as_deref()));

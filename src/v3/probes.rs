@@ -230,7 +230,8 @@ async fn read(
 /// Asks by a watch, which needs neither a login nor a quorum.
 pub async fn fetch_cluster_id(channel: Arc<Channel>) -> Result<Reported, ConnectionError> {
     let message = encode(&anonymous_probe(ABSENT_KEY.into()))?;
-    let request = GrpcRequest { is_streaming: true, ..GrpcRequest::read(method::WATCH, message, None) };
+    let request =
+        GrpcRequest { is_streaming: true, stays_open: true, ..GrpcRequest::read(method::WATCH, message, None) };
     let mut call = Call::start(channel, request, MIN_RESPONSE_LIMIT);
     // The call is dropped after the first message, which ends it.
     match call.next(&mut MessageBuffer::default(), MIN_RESPONSE_LIMIT).await? {

@@ -68,7 +68,7 @@ impl EndpointAttempt<'_> {
     ) -> Result<Bytes> {
         self.before_request(RequestKind::CheckedWrite).await?;
         let is_same_cluster = self.api.cluster().identity.id().is_none_or(|id| id.number() == read_set.cluster_id);
-        let began = clock::read();
+        let began = clock::now();
         let mut opened_by = match is_same_cluster && read_set.read_at.age() < MIN_RESTORE_TIME {
             true => read_set.read_at.instant,
             false => self.read_again(read_set, began).await?,
@@ -98,7 +98,7 @@ impl EndpointAttempt<'_> {
                 Err(Error::new(Status::Condition, text).at(self.endpoint.url()).into())
             }
             // Together the values may exceed the limit of a response, which must not prevent the commit for good.
-            Ok(_) | Err(AttemptError::Failed(Failed::Final(_))) => Ok(clock::read() + clock::since(began)),
+            Ok(_) | Err(AttemptError::Failed(Failed::Final(_))) => Ok(clock::now() + clock::since(began)),
             Err(attempt_error) => Err(attempt_error),
         }
     }

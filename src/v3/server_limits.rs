@@ -74,6 +74,6 @@ impl ServerLimits {
     }
 
     pub fn record_writes(&self, were_taken: bool) {
-        *self.took_writes_at.lock() = were_taken.then(clock::read);
+        *self.took_writes_at.lock() = were_taken.then(clock::now);
     }
 }

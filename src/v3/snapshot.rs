@@ -17,6 +17,7 @@ use crate::common::error::{Effect, Result};
 use crate::net::deadline::MAX_WAIT;
 use crate::net::grpc::call::Next;
 use crate::net::grpc::error::ConnectionError;
+use crate::net::grpc::message::encode;
 use crate::rt::clock;
 use crate::types::value::Value;
 
@@ -79,8 +80,7 @@ impl Snapshot<'_> {
         has_begun: &mut bool,
     ) -> endpoint_attempt::Result<()> {
         let broken = |stream: &Stream, error| AttemptError::Failed(Failed::Unknown(stream.explain(attempt.api, error)));
-        stream.send(&SnapshotRequest {}).map_err(|error| broken(stream, error))?;
-        stream.end_requests();
+        stream.send_only(encode(&SnapshotRequest {})?);
         loop {
             // A proxy answers PINGs in place of a member that hangs.
             let next = clock::timeout(MAX_WAIT, stream.next()).await.unwrap_or(Err(ConnectionError::Silent(MAX_WAIT)));

@@ -214,38 +214,40 @@ impl Stream {
         !is_same_user(self.caller.cluster.credentials_at(&self.endpoint).as_ref(), self.credentials.as_ref())
     }
 
-    /// Queues a request, which leaves during the next wait for a response.
+    /// Queues a request.
     pub fn send(&mut self, request: &impl Message) -> std::result::Result<(), ConnectionError> {
         self.send_encoded(encode(request)?);
         Ok(())
     }
 
     pub fn send_encoded(&mut self, message: Bytes) {
+        self.queue(message, true);
+    }
+
+    /// Queues the request of a method that takes only one. The server then owes all of its responses.
+    pub fn send_only(&mut self, message: Bytes) {
+        self.queue(message, false);
+    }
+
+    fn queue(&mut self, message: Bytes, stays_open: bool) {
         // A client may have nothing but streams.
         self.caller.cluster.start_review(&self.target, Asking::OverGrpc);
-        match &self.call {
+        match &mut self.call {
             Some(call) => call.send_message(message),
             None => {
                 let Purpose { method, needs_leader, max_response, .. } = self.purpose;
                 let token = self.login.as_ref().and_then(|login| login.token()).cloned();
-                let request =
-                    GrpcRequest { is_streaming: true, needs_leader, ..GrpcRequest::read(method, message, token) };
+                let read = GrpcRequest::read(method, message, token);
+                let request = GrpcRequest { is_streaming: true, stays_open, needs_leader, ..read };
                 self.call = Some(Call::start(self.channel.clone(), request, max_response));
             }
         }
     }
 
-    /// Leaves the connection. If that is shared, other calls could otherwise wait for a stream that nobody polls.
+    /// Leaves the connection, which then has room for another stream.
     pub fn close(&mut self) {
         if let Some(call) = &mut self.call {
             _ = call.close();
-        }
-    }
-
-    /// Says that no request follows. The server then owes the rest of its responses.
-    pub fn end_requests(&self) {
-        if let Some(call) = &self.call {
-            call.end_request();
         }
     }
 

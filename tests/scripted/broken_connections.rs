@@ -216,8 +216,19 @@ fn a_connection_that_breaks_at_any_byte_of_an_answer_leads_to_no_lie(protocol: P
 }
 
 // A value so large that the kernel cannot take it at once: the connection breaks while the client still writes.
-#[on_both_protocols]
-fn a_request_that_breaks_while_it_is_written_may_have_been_applied_and_goes_nowhere_else(protocol: Protocol) {
+#[test]
+fn over_v3_a_request_that_breaks_before_its_last_byte_has_left_goes_to_the_next_member() {
+    let broken = Protocol::V3.member_that_breaks(|_| Some(Cut { after: 100, by_reset: true }), |_| Answers);
+    let other = Protocol::V3.member(Answers);
+    let patient = |config: Config| config.request_timeout_ms(60_000);
+    let client = Protocol::V3.client_with(&[broken.endpoint(), other.endpoint()], patient);
+    write_once(&client, &"x".repeat(2 << 20)).expect("the next member");
+    assert_eq!((broken.calls(), other.calls()), (0, 1));
+}
+
+#[test]
+fn over_v2_a_request_that_breaks_while_it_is_written_may_have_been_applied_and_goes_nowhere_else() {
+    let protocol = Protocol::V2;
     let large = "x".repeat(2 << 20);
     for (after, by_reset) in [(100, true), (1 << 20, false)] {
         let broken = protocol.member_that_breaks(move |_| Some(Cut { after, by_reset }), |_| Answers);

@@ -93,20 +93,20 @@ fn a_proxy_is_asked_for_the_endpoint_whatever_name_its_certificate_must_have() {
         assert!(head.starts_with("GET /v2/") && head.contains("\r\nHost: etcd.invalid:2379\r\n"), "{head}");
         assert!(!head.contains("Proxy-Authorization"), "{head}");
         assert_eq!(indicated.as_deref(), Some(name));
-        assert_eq!(is_head_from_reqwest(&head), is_on_reqwest() && name == "etcd.invalid", "{head}");
+        assert!(!is_head_from_reqwest(&head), "{head}");
     }
 }
 
 #[test]
-fn reqwest_carries_requests_to_a_forwarding_proxy() {
+fn hyper_carries_requests_to_a_forwarding_proxy() {
     let proxy = ScriptedServer::always(success());
     let config = Config::new(&["http://etcd.invalid:2379".into()]).proxy(Some(&proxy.endpoint()));
     config.build().get("/k").expect("forwarded");
-    assert_eq!(is_from_reqwest(&proxy.requests()[0]), is_on_reqwest());
+    assert!(!is_from_reqwest(&proxy.requests()[0]));
 }
 
 #[test]
-fn reqwest_carries_requests_over_a_unix_socket() {
+fn hyper_carries_requests_over_a_unix_socket() {
     let dir = PrivateDir::on_disk();
     let path = dir.path().join("socket");
     let listener = UnixListener::bind(&path).expect("listen");
@@ -115,7 +115,7 @@ fn reqwest_carries_requests_over_a_unix_socket() {
         read_request(&mut stream).inspect(|_| stream.write_all(ANSWER.as_bytes()).expect("written"))
     });
     Config::new(&[format!("unix://{}", path.display())]).build().get("/foo").expect("answered");
-    assert_eq!(is_head_from_reqwest(&serving.join().expect("no panic").expect("a request")), is_on_reqwest());
+    assert!(!is_head_from_reqwest(&serving.join().expect("no panic").expect("a request")));
 }
 
 // reqwest can parse no URL with a zone. The mapped address needs no IPv6 on the loopback interface.

@@ -139,7 +139,7 @@ fn a_write_whose_answer_only_has_a_bad_header_was_applied() {
 
 // The request itself is cut off: the server has taken only a part of it when it is given up.
 #[on_both_protocols]
-fn a_request_that_went_out_in_part_may_have_been_applied(protocol: Protocol) {
+fn a_request_that_went_out_in_part_may_have_been_applied_only_over_v2(protocol: Protocol) {
     let held = Mutex::new(Vec::new());
     let deaf = RawServer::start(move |number, mut stream| {
         stream.write_all(protocol.greeting()).expect("a greeting");
@@ -150,7 +150,12 @@ fn a_request_that_went_out_in_part_may_have_been_applied(protocol: Protocol) {
     });
     let client = protocol.client_with(&[deaf.http()], |config| config.header_timeout_ms(300));
     let failure = write_once(&client, &"x".repeat(4_000_000)).expect_err("never read");
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_TIMEOUT, ETCD_MAYBE_APPLIED), "{failure:?}");
+    let expected = match protocol {
+        Protocol::V2 => (ETCD_ERR_TIMEOUT, ETCD_MAYBE_APPLIED),
+        // Flow control has held its end back.
+        Protocol::V3 => (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED),
+    };
+    assert_eq!((failure.status, failure.outcome), expected, "{failure:?}");
 }
 
 // The program's question: no response, deadline, cancelled, refused, not etcd - and did my write happen?

@@ -158,7 +158,12 @@ fn a_server_that_closes_while_a_large_write_goes_out_fails_the_call_and_no_more(
     });
     let client = protocol.trusting_raw(&authority, &closing).build();
     let failure = write_once(&client, &"x".repeat(2 << 20)).expect_err("closed");
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_IO, ETCD_MAYBE_APPLIED), "{failure:?}");
+    let expected = match protocol {
+        Protocol::V2 => (ETCD_ERR_IO, ETCD_MAYBE_APPLIED),
+        // Flow control has held its end back.
+        Protocol::V3 => (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED),
+    };
+    assert_eq!((failure.status, failure.outcome), expected, "{failure:?}");
 }
 
 #[on_both_protocols]

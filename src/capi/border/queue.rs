@@ -152,9 +152,7 @@ unsafe fn run_callbacks(queue: *mut etcd_queue, max: i32, run: impl FnOnce(&Host
 pub(crate) fn poll_timeout(timeout_ms: i64) -> PollTimeout {
     match u64::try_from(timeout_ms) {
         Ok(0) => PollTimeout::Zero,
-        Ok(ms) => {
-            clock::read().checked_add(Duration::from_millis(ms)).map_or(PollTimeout::Infinite, PollTimeout::Until)
-        }
+        Ok(ms) => clock::now().checked_add(Duration::from_millis(ms)).map_or(PollTimeout::Infinite, PollTimeout::Until),
         Err(_) => PollTimeout::Infinite,
     }
 }

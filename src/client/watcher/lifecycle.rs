@@ -129,7 +129,7 @@ impl Lifecycle {
         if self.is_in_callback() {
             return Ok(());
         }
-        let now = clock::read();
+        let now = clock::now();
         let until =
             if callback::is_inside() { Some(now) } else { timeout.and_then(|timeout| now.checked_add(timeout)) };
         match self.reading.wait_for_zero(until) {

@@ -192,7 +192,7 @@ impl<S: Source> Watcher<S> {
         if let Some(result) = self.begin_wait(context, poll)? {
             return result;
         }
-        let started = Some(clock::read());
+        let started = Some(clock::now());
         let (interrupted, polled) = (pin!(self.lifecycle.interrupted(context)), pin!(self.inbox().wait(poll)));
         match waiter.until(first(interrupted, polled), context.and_then(Context::deadline)).await {
             Some(First::Right(result)) => result,

@@ -19,7 +19,6 @@ use crate::net::message::Target;
 use crate::net::pool::Pool;
 use crate::rt::clock;
 use crate::rt::future::join_all;
-use crate::rt::resources::Resources;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Answer {
@@ -56,7 +55,7 @@ impl Caller {
     /// Records what these endpoints answer within the `timeout`.
     pub(super) async fn survey_addresses(&self, endpoints: &[Arc<Endpoint>], timeout: Duration) {
         // New connections, because an old one may be silent, and no call could use these afterwards.
-        let caller = Caller::new(self.cluster.clone(), Arc::new(Pool::for_lane(Arc::default())), None);
+        let caller = Caller::new(self.cluster.clone(), Pool::separate(), None);
         let asking: Vec<_> = endpoints.iter().map(|endpoint| caller.survey_endpoint(endpoint, timeout)).collect();
         join_all(asking).await;
     }

@@ -12,7 +12,7 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use tokio::sync::Notify;
 
@@ -22,10 +22,6 @@ use crate::common::mutex::Mutex;
 use crate::net::cluster_id::{ClusterId, SharedClusterId};
 use crate::net::url::Origin;
 use crate::rt::clock;
-
-/// After so long without a sign of a vote, another may start. A vote that a blocking call has started runs on that call's
-/// lane (`rt/lane`), and so stands still between calls.
-pub const MAX_STANDSTILL: Duration = Duration::from_millis(500);
 
 /// A server's endpoint, and the id that it has reported.
 pub type ServerId = (Arc<Origin>, ClusterId);
@@ -72,7 +68,7 @@ pub(super) struct State {
     is_latest_vote_a_review: bool,
     concluded: u64,
     /// When the running vote has last shown that it runs.
-    ticked_at: Option<Instant>,
+    is_voting: bool,
     review_at: Option<Instant>,
     pauses: Backoff,
 }
@@ -90,7 +86,7 @@ impl State {
             review_round: 0,
             is_latest_vote_a_review: false,
             concluded: 0,
-            ticked_at: None,
+            is_voting: false,
             review_at: None,
             pauses: pauses::RECHECK,
         }
@@ -250,19 +246,18 @@ impl Identity {
 
     /// Returns None if a vote is running. Otherwise the caller must start one.
     pub(super) fn claim_vote(&self, has_foreign_server: bool) -> Option<Knowledge> {
-        let now = clock::read();
+        let now = clock::now();
         let mut state = self.state.lock();
         if has_foreign_server && state.is_latest_vote_a_review {
             // A review gives way, because it does not follow a minority, and its answers may be older than the change.
             state.review_round += 1;
-        } else if state.ticked_at.is_some_and(|at| now.saturating_duration_since(at) < MAX_STANDSTILL) {
+        } else if state.is_voting {
             return None;
         }
         let has_voted = state.stage > Stage::New;
         let is_review = has_voted && !has_foreign_server;
         state.is_latest_vote_a_review = is_review;
-        state.ticked_at = Some(now);
-        // A vote that stands still is replaced when somebody waits for it, and not at each call.
+        state.is_voting = true;
         state.review_at = Some(now + state.pauses.next_pause());
         Some(Knowledge {
             round: state.round,
@@ -276,16 +271,6 @@ impl Identity {
 
     pub(super) fn is_void(&self, vote: &Knowledge) -> bool {
         self.state.lock().is_void(vote)
-    }
-
-    /// Records that a vote runs. Returns false if it is void.
-    pub(super) fn tick(&self, vote: &Knowledge) -> bool {
-        let mut state = self.state.lock();
-        if state.is_void(vote) {
-            return false;
-        }
-        state.ticked_at = Some(clock::read());
-        true
     }
 
     /// Ends a vote. Returns the cluster that the client has left, if any.
@@ -307,14 +292,14 @@ impl Identity {
             let former = state.former.or(decision.missing);
             state.former = if is_settled || former == self.id() { None } else { former };
             state.pauses = if state.former.is_some() { pauses::BACKGROUND } else { pauses::RECHECK };
-            state.review_at = Some(clock::read() + state.pauses.next_pause());
+            state.review_at = Some(clock::now() + state.pauses.next_pause());
         }
         if is_settled && state.read_from.is_none_or(|read_from| Some(read_from) == self.id()) {
             self.end_guard();
         }
         self.is_settled.store(is_settled, Ordering::Relaxed);
         state.round += 1;
-        state.ticked_at = None;
+        state.is_voting = false;
         state.concluded += 1;
         if decision.has_answers {
             state.stage = state.stage.max(Stage::Read);

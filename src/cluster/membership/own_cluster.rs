@@ -6,21 +6,22 @@
 use std::pin::pin;
 use std::sync::Arc;
 
-use super::identity::{MAX_STANDSTILL, ServerId};
+use super::identity::ServerId;
 use super::protocol_choice::would_crash;
 use super::vote::Vote;
 use crate::cluster::Cluster;
+use crate::cluster::caller::Caller;
 use crate::common::error::{Error, Result};
 use crate::common::log::Level;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
-use crate::net::cluster_check::{Asking, ClusterIdQuery, OwnCluster};
+use crate::net::cluster_check::{Asking, ClusterIdQuery, OwnCluster, Work};
 use crate::net::cluster_id::ClusterId;
 use crate::net::message::Target;
+use crate::net::pool::Pool;
 use crate::net::url::Origin;
 use crate::rt;
-use crate::rt::clock;
-use crate::rt::future::{BoxFuture, first};
+use crate::rt::future::BoxFuture;
 
 impl OwnCluster for Arc<Cluster> {
     fn expected_id(&self, target: &Target) -> Option<ClusterId> {
@@ -85,6 +86,11 @@ impl OwnCluster for Arc<Cluster> {
 
     fn query(&self) -> &dyn ClusterIdQuery {
         self.probe.as_ref()
+    }
+
+    fn spawn(&self, pool: Arc<Pool>, work: Work) {
+        let caller = Caller::new(self.clone(), pool, None);
+        rt::spawn(self.poison.guard(async move { work(caller.sender()).await }));
     }
 }
 
@@ -163,7 +169,7 @@ impl Cluster {
                 return;
             }
             self.start_vote(foreign_server.clone(), asking);
-            first(changed, pin!(clock::sleep(MAX_STANDSTILL))).await;
+            changed.await;
         }
     }
 }

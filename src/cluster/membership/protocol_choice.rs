@@ -162,7 +162,7 @@ impl Caller {
         }
         let was_v2_removed = not_served.finding() == Some(Finding::V2WasRemoved);
         let needs_release = effect.is_write() || !was_v2_removed;
-        let began = clock::read();
+        let began = clock::now();
         if let Err(error) = self.cluster.probe.require_v3(self, needs_release).await
             && !is_v3_refusal(&error)
         {
@@ -195,7 +195,7 @@ impl Caller {
         if endpoints.is_empty() {
             return Ok(());
         }
-        let deadline = self.deadline(clock::read());
+        let deadline = self.deadline(clock::now());
         let timeout = match self.known_endpoint_with_v2() {
             Some(_) => patience_for_known_endpoint(deadline),
             None => patience_for_endpoint(deadline),
@@ -215,7 +215,7 @@ impl Caller {
     /// The server that has just answered over v3 may have been silent when it was asked for v2.
     async fn refuse_late_endpoint_with_v2(&self, not_served: &Error) -> Result<()> {
         let endpoints = self.cluster.ring.current();
-        match self.ask_for_v2(endpoints.list().iter(), self.deadline(clock::read())).await {
+        match self.ask_for_v2(endpoints.list().iter(), self.deadline(clock::now())).await {
             Some(endpoint) => Err(v2_in_own_cluster(not_served, &endpoint)),
             None => Ok(()),
         }
@@ -271,7 +271,7 @@ fn patience_for_known_endpoint(deadline: Option<Instant>) -> Duration {
 }
 
 fn quarter_until(deadline: Option<Instant>) -> Duration {
-    deadline.map_or(Duration::MAX, |deadline| deadline.saturating_duration_since(clock::read()) / 4)
+    deadline.map_or(Duration::MAX, |deadline| deadline.saturating_duration_since(clock::now()) / 4)
 }
 
 /// Such a cluster has no v2 keys, so this error lets an undecided client choose v3.

@@ -49,7 +49,7 @@ impl Caller {
 
     /// `known` is a store that was seen before. It counts until its member says otherwise, or is removed.
     async fn find_store_in_use(&self, known: Option<&SeenStore>, round_trip: Duration) -> Result<Option<SeenStore>> {
-        let began = clock::read();
+        let began = clock::now();
         let deadline = self.deadline(began);
         let listing = self.cluster.probe.list_other_members(self);
         let listed = match clock::timeout(patience(ALIVE_TIMEOUT, round_trip, deadline), listing).await {
@@ -59,7 +59,7 @@ impl Caller {
                 if known.is_none() {
                     self.warn_of_doubt("the other members cannot be listed");
                 }
-                return Ok(known.map(|known| SeenStore { at: clock::read(), ..known.clone() }));
+                return Ok(known.map(|known| SeenStore { at: clock::now(), ..known.clone() }));
             }
         };
         let timeout = patience(PATIENCE_IN_AGREEMENT, clock::since(began), deadline);
@@ -81,7 +81,7 @@ impl Caller {
                     cluster: listed.cluster,
                     member_id: member.id,
                     description,
-                    at: clock::read(),
+                    at: clock::now(),
                 }));
             }
         };

@@ -28,9 +28,8 @@ use crate::net::message::Target;
 use crate::net::pool::Pool;
 use crate::rt::clock;
 use crate::rt::future::{First, first, join, join_all};
-use crate::rt::resources::Resources;
 
-/// Time is counted in ticks. A task on a lane stands still between calls, and such a pause counts as one, however long.
+/// Time is counted in ticks. Without a thread, a task stands still between calls, and such a pause counts as one.
 const TICK: Duration = Duration::from_millis(100);
 /// After the first answer, the others have so many ticks if the client might have to change its cluster.
 const TICKS_IN_DOUBT: u32 = 15;
@@ -71,7 +70,7 @@ impl Vote {
             Tally { known, foreign_server, servers: endpoints.len(), silent: endpoints.len(), ..Tally::default() };
         // New connections, because an old one may be silent, and the calls that wait may hold all permits of their
         // pool.
-        let caller = Caller::new(cluster, Arc::new(Pool::for_lane(Arc::default())), None);
+        let caller = Caller::new(cluster, Pool::separate(), None);
         Vote { caller, endpoints, known, asking, tally: Mutex::new(tally), all_heard: Notify::new() }
     }
 
@@ -94,7 +93,7 @@ impl Vote {
     async fn wait(&self) {
         let mut before_first = 0;
         let mut since_first = 0;
-        while self.caller.cluster.identity.tick(&self.known) {
+        while !self.caller.cluster.identity.is_void(&self.known) {
             clock::sleep(TICK).await;
             let tally = self.tally.lock();
             if tally.has_answers || !tally.refusing_v2.is_empty() {

@@ -116,7 +116,7 @@ struct Failure {
 impl<T> Contents<T> {
     pub fn add(&mut self, item: T, weight: usize) {
         self.weight = self.weight.saturating_add(weight);
-        self.items.push_back(Queued { item, added_at: clock::read(), weight });
+        self.items.push_back(Queued { item, added_at: clock::now(), weight });
         self.failure = None;
     }
 

@@ -139,12 +139,12 @@ impl<'a> KeysCall<'a> {
     }
 
     pub fn time_left(&self) -> Option<Duration> {
-        Some(self.attempt.budget.deadline?.saturating_duration_since(clock::read()))
+        Some(self.attempt.budget.deadline?.saturating_duration_since(clock::now()))
     }
 
     /// Gives up on work that the call can do without. A timeout would begin again after a stall, and outlast the deadline.
     pub async fn within<T>(&self, limit: Duration, work: impl Future<Output = T>) -> Option<T> {
-        let end = interruption(None, &self.attempt.api.cluster().closed, clock::read().checked_add(limit));
+        let end = interruption(None, &self.attempt.api.cluster().closed, clock::now().checked_add(limit));
         match first(pin!(work), pin!(end)).await {
             First::Left(output) => Some(output),
             First::Right(_) => None,
@@ -155,7 +155,7 @@ impl<'a> KeysCall<'a> {
     pub async fn after_write<T>(&self, limit: Duration, work: impl Future<Output = T>) -> Option<T> {
         let limit = self.time_left().map_or(limit, |left| limit.min(left / 2));
         // Until then, the failover has no reason to send the write elsewhere.
-        self.attempt.progress.set_due_at(clock::read() + limit);
+        self.attempt.progress.set_due_at(clock::now() + limit);
         self.within(limit, work).await
     }
 

@@ -81,7 +81,7 @@ impl List {
         let grant = grant.filter(|_| lease::is_of_file(id));
         // Without memory, the lease is left to expire.
         if is_ours(id) && self.detached.try_reserve(1).is_ok() {
-            self.detached.push_back(Detached { id, grant, since: clock::read(), remainder });
+            self.detached.push_back(Detached { id, grant, since: clock::now(), remainder });
         }
     }
 
@@ -94,7 +94,7 @@ impl List {
         if self.is_reuse_paused() {
             return None;
         }
-        let now = clock::read();
+        let now = clock::now();
         let fits = |lease: &Detached| {
             lease.grant.is_some_and(|grant| grant.ttl == ttl) && Reason::of(lease.id) == reason && lease.is_alive(now)
         };
@@ -147,7 +147,7 @@ impl LeasePool {
         };
         let mut list = self.0.lock();
         if is_unserved(renewed.as_ref().ok()) || is_unserved(answer.as_ref().ok()) {
-            list.reuse_paused_until = Some(clock::read() + PAUSE);
+            list.reuse_paused_until = Some(clock::now() + PAUSE);
         }
         let (Ok(Ok(renewed)), Ok(Ok(answer))) = (renewed, answer) else {
             list.add(id, None, Duration::MAX);

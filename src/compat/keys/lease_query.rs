@@ -120,7 +120,7 @@ impl<'a> LeaseQuery<'a> {
     /// cannot help or has no end. It then fails with the last error of the call's own member.
     async fn ask_in_rounds(&self, call: KeysCall<'_>, mut patience: Duration) -> error::Result<()> {
         let mut pauses = pauses::CALL;
-        let mut answered_at = clock::read();
+        let mut answered_at = clock::now();
         loop {
             let open_before = self.open_count();
             let Err(error) = self.ask_member(call, call.attempt, patience).await else { return Ok(()) };
@@ -132,7 +132,7 @@ impl<'a> LeaseQuery<'a> {
                 }
             }
             if self.open_count() < open_before {
-                answered_at = clock::read();
+                answered_at = clock::now();
             }
             if errors.iter().any(|error| error.status() == Status::Timeout) {
                 patience = (2 * patience).min(MAX_SHARE);
@@ -141,7 +141,7 @@ impl<'a> LeaseQuery<'a> {
             if is_endless || !errors.iter().any(is_transient) {
                 return Err(error);
             }
-            call.attempt.progress.set_due_at(clock::read() + 2 * pauses.longest());
+            call.attempt.progress.set_due_at(clock::now() + 2 * pauses.longest());
             clock::sleep(pauses.next_pause()).await;
         }
     }
@@ -164,7 +164,7 @@ impl<'a> LeaseQuery<'a> {
         loop {
             let open_before = self.open_count();
             // The call has its data, so a second copy of it at another member would gain nothing.
-            call.attempt.progress.set_due_at(clock::read() + 2 * patience);
+            call.attempt.progress.set_due_at(clock::now() + 2 * patience);
             match clock::timeout(patience, asking.as_mut()).await {
                 Ok(Err(why)) if why.is_of_learner() || why.is_method_barred() => {
                     return Err(Error::new(Status::Unsupported, format!("{url} does not tell what a lease has left")));

@@ -72,7 +72,7 @@ async fn query_servers(
     let mut queries_left = servers.addresses.len().saturating_mul(usize::try_from(servers.attempts).unwrap_or(1));
     for attempt in 0..servers.attempts {
         for server in &servers.addresses {
-            if !failed.is_empty() && deadline.is_some_and(|deadline| deadline <= clock::read()) {
+            if !failed.is_empty() && deadline.is_some_and(|deadline| deadline <= clock::now()) {
                 return Err(failed.join(", "));
             }
             let timeout = query_timeout(servers.timeout, deadline, queries_left);
@@ -95,7 +95,7 @@ async fn query_servers(
 
 /// Divides the remaining time among the remaining queries, so that a silent server cannot use all of it.
 fn query_timeout(timeout: Duration, deadline: Option<Instant>, queries_left: usize) -> Duration {
-    let remaining = deadline.map(|deadline| deadline.saturating_duration_since(clock::read()));
+    let remaining = deadline.map(|deadline| deadline.saturating_duration_since(clock::now()));
     let share = remaining.and_then(|remaining| remaining.checked_div(u32::try_from(queries_left).unwrap_or(u32::MAX)));
     share.map_or(timeout, |share| share.min(timeout))
 }

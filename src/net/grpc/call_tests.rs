@@ -3,6 +3,7 @@
 #![allow(clippy::disallowed_methods)]
 
 use std::net::SocketAddr;
+use std::time::Duration;
 
 use etcd_test_support::scripted_grpc::frame::{Frame, PING, SETTINGS};
 use etcd_test_support::{Gate, GrpcReply, ScriptedGrpc};
@@ -10,7 +11,7 @@ use tokio::net::TcpStream;
 
 use super::*;
 use crate::common::error::Effect;
-use crate::net::grpc::channel::Availability;
+use crate::net::grpc::channel::{Availability, Sharing};
 use crate::net::grpc::request::Authority;
 use crate::net::grpc::status::Code;
 use crate::net::socket;
@@ -24,13 +25,15 @@ fn run<T>(future: impl Future<Output = T>) -> T {
     runtime.block_on(limited)
 }
 
-async fn open(address: SocketAddr) -> Arc<Channel> {
+async fn try_to_open(address: SocketAddr) -> Result<Arc<Channel>, ConnectionError> {
     let stream = socket::Stream::Plain(TcpStream::connect(address).await.expect("connected").into());
-    Channel::new(
-        socket::Socket::new(stream),
-        Authority { host: "h".into(), is_encrypted: false, headers: None, has_eavesdropper: false },
-        Sharing::Tasks,
-    )
+    let host = http::uri::Authority::from_static("h");
+    let authority = Authority { host, is_encrypted: false, headers: None, has_eavesdropper: false };
+    Channel::open(socket::Socket::new(stream), authority, Sharing::Calls).await
+}
+
+async fn open(address: SocketAddr) -> Arc<Channel> {
+    try_to_open(address).await.expect("the settings")
 }
 
 /// Sends a write. Also returns whether it may have been processed.
@@ -123,7 +126,6 @@ fn of_everything_else_nobody_knows_what_it_has_done() {
 #[test]
 fn nonsense_is_told_from_silence() {
     let status = |headers: &[(&str, &str)]| GrpcReply::head().headers(1, headers);
-    let pings = Frame::new(PING, 0, 0, [7; 8]).encode().repeat(70_000);
     let endless = ("x", &*"y".repeat(15_000));
     for reply in [
         GrpcReply::raw(b"nonsense, and more of it"),
@@ -133,7 +135,6 @@ fn nonsense_is_told_from_silence() {
         GrpcReply::head().piece(b"\x01\0\0\0\0").status(0, ""),
         GrpcReply::head().piece(b"\0\0\0\0\x09abc").status(0, ""),
         GrpcReply::silence().headers(0, &[(":status", "200"), endless, endless, endless, endless, endless]),
-        GrpcReply::raw(pings),
     ] {
         let result = call_with_reply(reply).0;
         assert!(matches!(&result, Err(ConnectionError::Malformed(_))), "{result:?}");
@@ -155,8 +156,8 @@ fn a_server_that_speaks_http_1_has_understood_nothing() {
         stream
     });
     run(async {
-        let result = write(&open(address).await, "question").await;
-        assert!(matches!(&result, (Err(ConnectionError::HttpOnly { .. }), false)), "{result:?}");
+        let error = try_to_open(address).await.err();
+        assert!(matches!(&error, Some(ConnectionError::HttpOnly { .. })), "{error:?}");
     });
     serving.join().expect("no panic");
 }

@@ -1,40 +1,32 @@
-//! The channels of a client's lanes, or of its background thread, and the choice among them. Calls that find none at
+//! The channels of a client, and the choice among them. Calls that find none at
 //! the same time open only one.
 //!
 //! A call takes the oldest channel that is free, so there is usually one per endpoint. Another is opened while that one
 //! carries a large message, is silent, or has reached the server's limit. Such extra channels then expire.
-//!
-//! Threads that keep meeting on a channel from different processors get *parallel* channels beside it. A call then
-//! takes an idle one, where it wakes no other thread, or else that of its processor, where it wakes none on another.
 
 use std::pin::pin;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
-use smallvec::SmallVec;
 use tokio::sync::Notify;
 
 use super::channel::{Availability, Channel};
 use crate::common::error::{Error, Result};
 use crate::common::mutex::Mutex;
-use crate::ffi::thread;
 use crate::net::dns::addresses::Route;
 use crate::net::permits::PERMITS_PER_ORIGIN;
 use crate::net::url::Origin;
-use crate::rt::caretaker::Caretaker;
 use crate::rt::clock;
 use crate::rt::future::{BoxFuture, First, first};
 
-/// How long calls wait for a connection that another call is opening, whose thread may be stuck. Then one more tries,
+/// How long calls wait for a connection that another call is opening, which may have lost a packet. Then one more tries,
 /// and the others wait four times as long for either.
 const FIRST_CONNECT_WAIT: Duration = Duration::from_millis(100);
 const MAX_GROWTH_STEPS: usize = 4;
 
-/// Nobody looks after the default, which is for a short task that drops it.
 #[derive(Default)]
 pub struct Channels {
     state: Mutex<State>,
-    caretaker: Arc<Caretaker>,
     connect_ended: Notify,
     /// Made when a call first has to wait for a stream, so that other clients pay nothing for it.
     call_ended: OnceLock<Notify>,
@@ -60,17 +52,9 @@ struct Connecting {
 struct ConnectGuard<'a>(&'a Channels, Arc<Connecting>);
 
 impl Channels {
-    pub fn new(caretaker: &Arc<Caretaker>) -> Arc<Channels> {
-        caretaker.adopt(Channels { caretaker: caretaker.clone(), ..Channels::default() })
-    }
-
-    pub fn caretaker(&self) -> &Arc<Caretaker> {
-        &self.caretaker
-    }
-
     /// Returns an open channel for a request, unless it is better to open another.
-    pub fn find(&self, origin: &Arc<Origin>, is_large_request: bool) -> Found {
-        self.state.lock().find(origin, is_large_request)
+    pub fn find(&self, origin: &Arc<Origin>, is_large_request: bool) -> Option<Arc<Channel>> {
+        self.state.lock().open.find(origin, is_large_request)
     }
 
     /// Returns a channel after `find` had none: that of another call which is connecting, or the result of `connect`.
@@ -87,7 +71,7 @@ impl Channels {
             let connect_ended = pin!(self.connect_ended.notified());
             let awaited = {
                 let mut state = self.state.lock();
-                if let Some(channel) = state.find_any(origin, is_large_request) {
+                if let Some(channel) = state.open.find(origin, is_large_request) {
                     return Ok(channel);
                 }
                 match state.connect_to_await(origin, is_large_request) {
@@ -115,7 +99,7 @@ impl Channels {
         let found_meanwhile = async {
             loop {
                 let connect_ended = self.connect_ended.notified();
-                if !is_large_request && let Some(channel) = self.state.lock().find_any(origin, false) {
+                if !is_large_request && let Some(channel) = self.state.lock().open.find(origin, false) {
                     return channel;
                 }
                 // A channel that was silent may have got its answer.
@@ -126,27 +110,26 @@ impl Channels {
             First::Left(channel) => return Ok(channel),
             First::Right(connected) => connected.inspect_err(|error| _ = guard.1.error.set(error.clone()))?,
         };
-        let mut state = self.state.lock();
+        Ok(self.add(origin, is_large_request, channel))
+    }
+
+    /// Keeps a new channel, unless another would do as well. Returns the one to use.
+    pub fn add(&self, origin: &Arc<Origin>, is_large_request: bool, channel: Arc<Channel>) -> Arc<Channel> {
+        let open = &mut self.state.lock().open;
         // A name may have led on to an address that already has all its channels. The request then waits for one of those.
-        let other = state
-            .find_any(origin, is_large_request)
-            .or_else(|| state.open.full(origin).nth(MAX_BUSY_CHANNELS).cloned());
-        Ok(other.unwrap_or_else(|| {
-            state.open.add(origin, &channel, false);
-            self.caretaker.wake();
+        let other = open.find(origin, is_large_request).or_else(|| open.full(origin).nth(MAX_BUSY_CHANNELS).cloned());
+        other.unwrap_or_else(|| {
+            // Those of endpoints and addresses that the client has left would otherwise stay.
+            open.0.retain(|entry| !entry.channel.is_retired());
+            open.0.push(Entry { origin: origin.clone(), channel: channel.clone() });
+            self.connect_ended.notify_waiters();
             channel
-        }))
+        })
     }
 
     /// Passes the stream of a call on to one that waits for it.
     pub fn on_call_ended(&self) {
         self.call_ended.get().into_iter().for_each(Notify::notify_one);
-    }
-
-    /// Adds the channel that `Found::Crowded` asked for.
-    pub fn add_parallel(&self, origin: &Arc<Origin>, channel: &Arc<Channel>) {
-        self.state.lock().open.add(origin, channel, true);
-        self.caretaker.wake();
     }
 
     /// Any channel that takes a request, however busy it is.
@@ -167,31 +150,9 @@ impl Channels {
     pub fn forget_idle(&self, origin: &Origin) {
         self.state.lock().open.0.retain(|entry| *entry.origin != *origin || !entry.is_idle());
     }
-
-    /// Drops the channels for which `keep` returns false. Running calls keep theirs. `keep` only borrows a channel, because
-    /// another reference would make it look busy.
-    pub fn retain(&self, mut keep: impl FnMut(&Channel) -> bool) {
-        self.state.lock().open.0.retain(|entry| keep(&entry.channel));
-    }
 }
 
 impl State {
-    fn find(&mut self, origin: &Arc<Origin>, is_large_request: bool) -> Found {
-        let (processor, now) = (thread::current_processor(), clock::now());
-        self.open.find(Demand { origin, is_large_request, processor, now })
-    }
-
-    /// Like `find`, for a call that opens no parallel channel.
-    fn find_any(&mut self, origin: &Arc<Origin>, is_large_request: bool) -> Option<Arc<Channel>> {
-        loop {
-            match self.find(origin, is_large_request) {
-                Found::Channel(channel) => return Some(channel),
-                Found::Crowded => {}
-                Found::Nothing => return None,
-            }
-        }
-    }
-
     /// Returns None if the call should connect itself. A large request wants a channel of its own.
     fn connect_to_await(&self, origin: &Arc<Origin>, is_large_request: bool) -> Option<Arc<Connecting>> {
         let newest = self.connecting_to(origin).next_back().filter(|newest| clock::now() < newest.overdue_at)?;
@@ -231,59 +192,31 @@ const MAX_BUSY_CHANNELS: usize = PERMITS_PER_ORIGIN;
 /// With this many silent ones, it is the server that is slow and not a connection. A call then shares the newest.
 const MAX_SILENT_CHANNELS: usize = 4;
 
-/// How many channels small calls choose from. With more, fewer requests would arrive together, which costs etcd more.
-const MAX_CHOICES: usize = 4;
-
-/// A parallel channel is tried after this many processor changes, and again whenever their number has doubled. So a
-/// burst of calls opens none, and a server that takes no more connections is asked ever more rarely.
-const MIN_PROCESSOR_CHANGES: u64 = 128;
-
 /// Oldest first.
 #[derive(Default)]
-pub struct ChannelList(Vec<Entry>);
+struct ChannelList(Vec<Entry>);
 
 struct Entry {
     origin: Arc<Origin>,
     channel: Arc<Channel>,
-    is_parallel: bool,
-    /// Of the last call that found no idle channel. Like the next field, it is kept in the oldest free channel's entry.
-    processor: usize,
-    /// How often such a call came from another processor than the one before.
-    processor_changes: u64,
-}
-
-/// What the choice depends on.
-#[derive(Clone, Copy)]
-pub struct Demand<'a> {
-    pub origin: &'a Arc<Origin>,
-    pub is_large_request: bool,
-    pub processor: usize,
-    pub now: Instant,
-}
-
-pub enum Found {
-    Channel(Arc<Channel>),
-    /// The call should open a parallel channel, and take one of the present ones only if that fails.
-    Crowded,
-    Nothing,
 }
 
 impl ChannelList {
-    pub fn find(&mut self, demand: Demand<'_>) -> Found {
-        let (mut free, mut busy) = (SmallVec::<[usize; MAX_CHOICES]>::new(), Vec::new());
+    fn find(&mut self, origin: &Arc<Origin>, is_large_request: bool) -> Option<Arc<Channel>> {
+        let now = clock::now();
+        let mut busy = Vec::new();
         let mut position = 0;
-        while let Some(entry) = self.0.get(position).filter(|_| free.len() < MAX_CHOICES) {
-            if entry.leads_to(demand.origin) && (free.is_empty() || entry.is_parallel) {
-                match entry.channel.availability(demand.is_large_request, demand.now) {
-                    Availability::Free if entry.is_idle() => return Found::Channel(entry.channel.clone()),
-                    Availability::Free => free.push(position),
+        while let Some(entry) = self.0.get(position) {
+            if entry.leads_to(origin) {
+                match entry.channel.availability(is_large_request, now) {
+                    Availability::Free => return Some(entry.channel.clone()),
                     Availability::Busy(calls) => {
                         busy.push((calls, entry.channel.clone()));
-                        self.drop_unproven(position, demand.now);
+                        self.drop_unproven(position, now);
                     }
                     Availability::Unavailable => {}
                     Availability::Retired => {
-                        self.drop_unproven(position, demand.now);
+                        self.drop_unproven(position, now);
                         self.0.remove(position);
                         continue;
                     }
@@ -291,33 +224,15 @@ impl ChannelList {
             }
             position += 1;
         }
-        if !free.is_empty() {
-            return self.share(&free, demand);
-        }
-        let mut silent = busy.iter().filter(|(_, channel)| channel.suspect_since(demand.now).is_some());
+        let mut silent = busy.iter().filter(|(_, channel)| channel.suspect_since(now).is_some());
         if silent.clone().count() >= MAX_SILENT_CHANNELS
             && let Some((_, newest)) = silent.next_back()
         {
-            return Found::Channel(newest.clone());
+            return Some(newest.clone());
         }
         let is_full = busy.len() >= MAX_BUSY_CHANNELS;
         let least_busy = busy.into_iter().filter(|_| is_full).min_by_key(|(calls, _)| *calls);
-        least_busy.map_or(Found::Nothing, |(_, channel)| Found::Channel(channel))
-    }
-
-    /// Chooses among channels that all have calls. `free` has their positions.
-    fn share(&mut self, free: &[usize], Demand { processor, .. }: Demand<'_>) -> Found {
-        if let Some(oldest) = free.first().and_then(|position| self.0.get_mut(*position))
-            && oldest.processor != processor
-        {
-            let changes = if free.len() < MAX_CHOICES { oldest.processor_changes + 1 } else { 0 };
-            (oldest.processor, oldest.processor_changes) = (processor, changes);
-            if changes >= MIN_PROCESSOR_CHANGES && changes.is_power_of_two() {
-                return Found::Crowded;
-            }
-        }
-        let chosen = processor.checked_rem(free.len()).and_then(|choice| self.0.get(*free.get(choice)?));
-        chosen.map_or(Found::Nothing, |entry| Found::Channel(entry.channel.clone()))
+        least_busy.map(|(_, channel)| channel)
     }
 
     /// If the channel at `position` may be dead, drops the later ones that have not been used since it fell silent.
@@ -338,21 +253,16 @@ impl ChannelList {
     /// How many calls the server is known to take on one connection.
     fn max_streams(&self, origin: &Arc<Origin>) -> usize {
         let newest = self.0.iter().rfind(|entry| entry.leads_to(origin));
-        newest.map_or(usize::MAX, |entry| entry.channel.with_connection(|connection| connection.max_streams()))
+        newest.map_or(usize::MAX, |entry| entry.channel.max_streams())
     }
 
-    pub fn add(&mut self, origin: &Arc<Origin>, channel: &Arc<Channel>, is_parallel: bool) {
-        let (origin, channel) = (origin.clone(), channel.clone());
-        self.0.push(Entry { origin, channel, is_parallel, processor: 0, processor_changes: 0 });
-    }
-
-    pub fn forget(&mut self, origin: &Origin) {
+    fn forget(&mut self, origin: &Origin) {
         self.0.retain(|entry| *entry.origin != *origin);
     }
 }
 
 impl Entry {
-    /// Counts references and not streams, so that two threads never take the same channel for idle.
+    /// Counts references, because a call may have the channel and no stream yet.
     fn is_idle(&self) -> bool {
         Arc::strong_count(&self.channel) == 1
     }
@@ -362,7 +272,3 @@ impl Entry {
         self.origin == *origin && self.channel.route.as_ref().is_none_or(Route::is_in_use)
     }
 }
-
-#[cfg(test)]
-#[path = "channels_tests.rs"]
-mod tests;

@@ -5,7 +5,6 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::http2::Violation;
 use super::message::Malformed;
 use crate::common::error::Error;
 
@@ -34,6 +33,15 @@ pub enum ConnectionError {
 }
 
 impl ConnectionError {
+    pub fn closed() -> ConnectionError {
+        io::Error::new(io::ErrorKind::UnexpectedEof, "the server closed it").into()
+    }
+
+    /// For an error that h2 has found in what the server has sent.
+    pub fn violation(error: &h2::Error) -> ConnectionError {
+        ConnectionError::Malformed(format!("invalid HTTP/2: {error}"))
+    }
+
     /// Whether an HTTP server has answered in place of gRPC.
     pub fn is_http_response(&self) -> bool {
         matches!(self, ConnectionError::HttpOnly { .. } | ConnectionError::HttpStatus(_))
@@ -69,9 +77,16 @@ impl From<io::Error> for ConnectionError {
     }
 }
 
-impl From<Violation> for ConnectionError {
-    fn from(violation: Violation) -> ConnectionError {
-        ConnectionError::Malformed(violation.0.to_owned())
+/// Takes an error that a GOAWAY has caused. Only its text has the server's own words, which h2 has escaped.
+pub fn describe_go_away(error: &h2::Error) -> String {
+    const MAX_CHARS: usize = 200;
+    let reason = error.reason().unwrap_or(h2::Reason::NO_ERROR);
+    match error.to_string().split_once(" (b\"") {
+        Some((_, words)) => {
+            let words: String = words.trim_end_matches("\")").chars().take(MAX_CHARS).collect();
+            format!("GOAWAY with {reason:?}: {words}")
+        }
+        None => format!("GOAWAY with {reason:?}"),
     }
 }
 

@@ -7,11 +7,10 @@ use bytes::Bytes;
 
 use super::call::{Call, CallResult};
 use super::channel::Availability;
-use super::channels::Found;
 use super::error::{ConnectionError, is_closed_at_once};
 use super::request::GrpcRequest;
 use super::status::{Code, Refusal};
-use super::stream::{MAX_SMALL_REQUEST, Stream};
+use super::upload::MAX_SMALL_REQUEST;
 use crate::common::error::Error;
 use crate::common::memory::over_limit_message;
 use crate::common::status::Status;
@@ -102,9 +101,11 @@ impl<'a> Exchange<'a> {
                 self.permit = sender.permit(&target.origin, target, budget, started).await.map_err(failed)?;
             }
         }
-        let (checked, is_large) = (self.unchecked.as_deref().unwrap_or(target), self.is_large());
+        let checked = self.unchecked.as_deref().unwrap_or(target);
+        // Like a large request, one that others keep overtaking gets a channel on which it is the first.
+        let is_large = self.is_large() || self.overtakings >= 2;
         let channel = match sender.pool.channels().find(&checked.origin, is_large) {
-            Found::Channel(channel) if sender.is_verified(&channel, checked) => channel,
+            Some(channel) if sender.is_verified(&channel, checked) => channel,
             found => {
                 let opening = || sender.verified_channel(found, is_large, checked, budget, started);
                 boxed_cold(opening).await.map_err(failed)?
@@ -123,11 +124,10 @@ impl<'a> Exchange<'a> {
         let (now, round_trip) = (clock::now(), channel.round_trip());
         progress.start_queued(now + round_trip + round_trip / 4, channel.route.as_ref());
         let time_left = budget.deadline.map(|deadline| deadline.saturating_duration_since(now));
-        let uploaded_before = self.is_upload().then(|| channel.uploaded());
         let request =
             GrpcRequest { time_left, expects_large_response: budget.expects_large_response, ..self.request.clone() };
         let call = Call::start(channel, request, sender.max_body);
-        let mut tracked = TrackedCall { call, progress, has_head: false, received: 0, uploaded_before };
+        let mut tracked = TrackedCall { call, progress, is_upload: self.is_upload() };
         if let Some(limit) = budget.header_limit(started)
             && within(Some(limit), tracked.wait(Until::Head)).await.is_err()
         {
@@ -151,7 +151,7 @@ impl<'a> Exchange<'a> {
     /// Call this once for a copy that has broken. Returns None if the server is at fault.
     pub fn examine_break(&mut self, cause: &ConnectionError) -> Option<Stale> {
         let is_large = self.is_large();
-        let call = &mut self.copy.as_mut().filter(|copy| !copy.has_head)?.call;
+        let call = &mut self.copy.as_mut().filter(|copy| !copy.call.has_head())?.call;
         let is_pooled = matches!(cause, ConnectionError::Socket(_))
             && self.started.is_some_and(|started| call.channel().opened_at < started);
         if !is_pooled && !call.may_be_stale(cause) {
@@ -175,12 +175,12 @@ impl<'a> Exchange<'a> {
             Availability::Retired if !was_overtaken => StaleKind::Ended,
             _ => StaleKind::Contended,
         };
-        let has_complaint = call.with_connection(|connection, _| connection.has_complaint());
+        let has_complaint = call.channel().has_complaint();
         Some(Stale { kind, may_be_processed: call.close(), has_complaint })
     }
 
     pub fn has_response_begun(&self) -> bool {
-        self.copy.as_ref().is_some_and(|copy| copy.has_head)
+        self.copy.as_ref().is_some_and(|copy| copy.call.has_head())
     }
 
     /// Call this before another copy follows one whose result is ignored.
@@ -220,7 +220,7 @@ impl<'a> Exchange<'a> {
             }
             Err(cause) => cause,
         };
-        let Some(copy) = copy.filter(|copy| copy.has_head) else {
+        let Some(copy) = copy.filter(|copy| copy.call.has_head()) else {
             return Err(failure(
                 self.sender.explain_grpc_error(cause, self.target, "before the answer"),
                 self.progress,
@@ -228,7 +228,7 @@ impl<'a> Exchange<'a> {
         };
         if matches!(cause, ConnectionError::Socket(_)) {
             // The response had begun, even if none of its frames was complete.
-            self.progress.set_received(copy.received.max(1), 0);
+            self.progress.set_received(copy.call.body().received().max(1), 0);
         }
         Err(Failure::Unknown(self.sender.explain_grpc_error(cause, self.target, "in the middle of the answer")))
     }
@@ -313,25 +313,18 @@ enum Until {
 struct TrackedCall<'a> {
     call: Call,
     progress: &'a Progress,
-    has_head: bool,
-    /// The bytes of the response so far.
-    received: usize,
-    /// `Channel::uploaded` before a large request.
-    uploaded_before: Option<u64>,
+    is_upload: bool,
 }
 
 impl TrackedCall<'_> {
     fn wait(&mut self, until: Until) -> impl Future<Output = ()> {
         std::future::poll_fn(move |context| {
-            let mut announced = 0;
-            let polled = self.call.poll_until(context, &mut |stream: &Stream| {
-                (self.has_head, self.received, announced) = (stream.has_head, stream.body.len(), stream.announced);
-                stream.has_head && until == Until::Head
-            });
-            if self.has_head && polled.is_pending() {
-                self.progress.set_received(self.received, announced);
-            } else if let Some(before) = self.uploaded_before {
-                self.progress.set_uploaded(self.call.channel().uploaded().saturating_sub(before));
+            let call = &mut self.call;
+            let polled = if until == Until::Head { call.poll_head(context) } else { call.poll_end(context) };
+            if call.has_head() && polled.is_pending() {
+                self.progress.set_received(call.body().received(), call.body().announced());
+            } else if self.is_upload {
+                self.progress.set_uploaded(call.uploaded());
             }
             polled
         })

@@ -1,11 +1,10 @@
 //! Fuzz targets for the framing of messages and for the status of a call.
 
 use bytes::Bytes;
+use http::{HeaderMap, HeaderValue};
 
-use super::http2::frame::Fields;
 use super::message::{HEAD_LEN, Malformed, MessageBuffer, PREFIX_LEN};
-use super::request::GrpcRequest;
-use super::stream::Stream;
+use super::response::{UnaryBody, ending_in_trailers};
 use crate::common::fuzz::{FuzzTarget, same_however_split, texts};
 
 pub const TARGETS: &[FuzzTarget] = &[
@@ -15,12 +14,6 @@ pub const TARGETS: &[FuzzTarget] = &[
 
 const MAX_MESSAGE: usize = 12;
 const BODIES: &[&str] = &["\0\0\0\0\x03one", "\0\0\0\0\0\0\0\0\0\x0dfar too large\0\0\0\0\x03two"];
-
-fn stream() -> Box<Stream> {
-    let mut stream = Stream::new(GrpcRequest::read("/", Bytes::new(), None), MAX_MESSAGE);
-    stream.on_headers(Fields { http_status: Some(200), ..Fields::default() }, false);
-    stream
-}
 
 /// Streaming and unary calls find the same messages.
 fn check_messages(input: &[u8]) -> bool {
@@ -40,10 +33,9 @@ fn check_messages(input: &[u8]) -> bool {
         messages
     });
     let response = same_however_split(input, |mut pieces| {
-        let mut stream = stream();
-        pieces.try_for_each(|piece| stream.on_data(piece, piece.len() as u32, false)).ok()?;
-        stream.ending = Some(Ok(Ok(())));
-        stream.take_response().ok()?.ok()
+        let mut body = UnaryBody::new(MAX_MESSAGE);
+        pieces.try_for_each(|piece| body.add(piece)).ok()?;
+        body.take_message().ok()
     });
     assert_eq!(response.as_ref(), messages.first().filter(|only| PREFIX_LEN + only.len() == input.len()));
     !messages.is_empty()
@@ -52,8 +44,11 @@ fn check_messages(input: &[u8]) -> bool {
 /// The input is a code and a message. The message is kept, on one line.
 fn check_status(input: &[u8]) -> bool {
     let [code @ 1..=u8::MAX, text @ ..] = input else { return false };
-    let fields = Fields { grpc_status: Some((*code).into()), grpc_message: text.to_vec(), ..Fields::default() };
-    let Some(Ok(Err(refusal))) = stream().on_headers(fields, true) else { panic!("no refusal") };
+    let Ok(message) = HeaderValue::from_bytes(text) else { return false };
+    let mut trailers = HeaderMap::new();
+    trailers.insert("grpc-status", u16::from(*code).into());
+    trailers.insert("grpc-message", message);
+    let Ok(Err(refusal)) = ending_in_trailers(Some(&trailers)) else { panic!("no refusal") };
     assert_eq!((refusal.code.0, refusal.message.is_empty()), (u32::from(*code), text.is_empty()));
     assert!(!refusal.message.contains(char::is_control) && refusal.message.chars().count() <= text.len());
     true

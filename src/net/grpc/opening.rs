@@ -4,7 +4,6 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::channel::{Channel, SILENCE_LIMIT, Sharing};
-use super::channels::Found;
 use super::error::ConnectionError;
 use super::request::Authority;
 use crate::common::error::Error;
@@ -12,42 +11,33 @@ use crate::common::status::Status;
 use crate::net::deadline::Budget;
 use crate::net::exchange::{Sender, suspend_if_expired, timeout, within};
 use crate::net::message::Target;
+use crate::net::pool::Pool;
 use crate::net::socket::Socket;
 use crate::net::tls::Alpn;
 use crate::net::transport::Transport;
+use crate::rt::clock;
 use crate::rt::future::{BoxFuture, hedge};
-use crate::rt::{clock, lane};
 
 /// How many connections may turn out to be useless. Other calls may take their streams first, so this is generous.
 const MAX_TRIES: usize = 100;
 
 /// How long a new connection may take before an open one is tried beside it, and how long that has to answer.
 const SHARE_AFTER: Duration = Duration::from_millis(500);
-/// How long a call tries to open a parallel channel. Where connecting is slower, the network decides a call's time.
-const MAX_PARALLEL_CONNECT: Duration = Duration::from_millis(50);
-
-/// A call whose attempt has less time left opens no parallel channel.
-const MIN_TIME_FOR_PARALLEL: Duration = Duration::from_millis(500);
 
 impl Sender<'_> {
     /// Returns a channel to a server of the target's cluster.
     pub(super) async fn verified_channel(
         &self,
-        found: Found,
+        mut found: Option<Arc<Channel>>,
         is_large_request: bool,
         target: &Target,
         budget: &Budget,
         started: Instant,
     ) -> Result<Arc<Channel>, Error> {
-        let mut first = match found {
-            Found::Channel(channel) => Some(channel),
-            Found::Crowded => self.open_parallel(target, budget, started).await,
-            Found::Nothing => None,
-        };
         let mut tries = 0;
         loop {
             tries += 1;
-            let channel = match first.take() {
+            let channel = match found.take() {
                 Some(channel) => channel,
                 None => self.channel(is_large_request, target, budget, started).await?,
             };
@@ -59,16 +49,14 @@ impl Sender<'_> {
                 channel.retire();
                 continue;
             }
-            let may_be_stale =
-                channel.opened_at < started || channel.with_connection(|connection| connection.has_answered());
-            let is_retired = || channel.with_connection(|connection| connection.is_retired());
+            let may_be_stale = channel.opened_at < started || channel.has_answered();
             match self.check_cluster_id_by_grpc(&channel, target, budget, started).await {
                 Ok(()) => return Ok(channel),
                 Err(error) if tries >= MAX_TRIES => return Err(error),
                 // It was closed while idle, which says nothing about the server.
-                Err(_) if may_be_stale && is_retired() => {}
+                Err(_) if may_be_stale && channel.is_retired() => {}
                 // The connection had no stream for the query. A failure after sending would have retired it.
-                Err(error) if error.status() == Status::Io && !is_retired() => {}
+                Err(error) if error.status() == Status::Io && !channel.is_retired() => {}
                 Err(error) => {
                     channel.retire();
                     return Err(error);
@@ -86,27 +74,10 @@ impl Sender<'_> {
         }
     }
 
-    /// Opens a parallel channel if that is quick and the call has time to spare. The call does not depend on it.
-    async fn open_parallel(&self, target: &Target, budget: &Budget, started: Instant) -> Option<Arc<Channel>> {
-        let now = clock::now();
-        let limits = [budget.connect_limit(now, started).map(|limit| limit.at), budget.share_end, budget.deadline];
-        if !lane::shares_sockets() || limits.into_iter().flatten().any(|until| until < now + MIN_TIME_FOR_PARALLEL) {
-            return None;
-        }
-        let open = Box::pin(async {
-            let channel = self.connect_grpc(target, Sharing::Threads).await.ok()?;
-            // A proxy may accept a connection that it does not serve, so no call gets it before etcd has responded.
-            self.check_cluster_id_by_grpc(&channel, target, budget, started).await.ok().map(|()| channel)
-        });
-        let channel = clock::timeout(MAX_PARALLEL_CONNECT, open).await.ok()??;
-        self.pool.channels().add_parallel(&target.origin, &channel);
-        Some(channel)
-    }
-
     /// Opens a channel for one task alone. At an endpoint of the application, the caller checks the cluster by the
     /// first response.
     pub async fn own_channel(self, target: &Target, budget: &Budget) -> Result<Arc<Channel>, Error> {
-        let (target, started) = (&target.for_any_cluster(), clock::refresh());
+        let (target, started) = (&target.for_any_cluster(), clock::now());
         let opening =
             self.or_open_channel(target, Box::pin(self.connect_verified(target, budget, started, Sharing::OneTask)));
         let opened = within(budget.connect_limit(started, started), opening).await;
@@ -123,8 +94,7 @@ impl Sender<'_> {
     ) -> Result<Arc<Channel>, Error> {
         suspend_if_expired(budget.deadline).await;
         let limit = budget.connect_limit(clock::now(), started);
-        let sharing = if lane::shares_sockets() { Sharing::Threads } else { Sharing::Tasks };
-        let connect = Box::pin(self.connect_verified(target, budget, started, sharing));
+        let connect = Box::pin(self.open_in_task(target, budget, open_for_calls, keep_for_calls));
         // A server of another cluster may still serve a call that names it.
         let can_inherit = |error: &Error| error.status() != Status::InvalidResponse || target.is_for_own_cluster;
         let opening = self.pool.channels().open(&target.origin, is_large_request, can_inherit, connect);
@@ -194,22 +164,29 @@ impl Sender<'_> {
 
     async fn start_http2(
         &self,
-        mut transport: Transport,
+        transport: Transport,
         target: &Target,
         sharing: Sharing,
     ) -> Result<Arc<Channel>, Error> {
-        transport.share();
         let stream = self.connector.secure(&target.origin, transport, Alpn::Http2).await?;
+        let invalid =
+            |error| Error::new(Status::InvalidArgument, format!("the host cannot stand in a request: {error}"));
         let authority = Authority {
-            host: target.host_header.clone(),
+            host: target.host_header.parse().map_err(invalid)?,
             is_encrypted: target.origin.scheme.is_encrypted(),
             headers: self.own_cluster.has_endpoint(&target.origin).then(|| self.connector.headers.clone()),
             has_eavesdropper: self.connector.proxies.eavesdropper(&target.origin).is_some(),
         };
-        let channel = Channel::new(Socket::new(stream), authority, sharing);
-        let exchanged = clock::timeout(SILENCE_LIMIT, channel.exchange_settings()).await;
-        let exchanged = exchanged.unwrap_or(Err(ConnectionError::Silent(SILENCE_LIMIT)));
-        exchanged.map_err(|error| self.explain_grpc_error(error, target, "before the answer"))?;
-        Ok(channel)
+        let opened = clock::timeout(SILENCE_LIMIT, Channel::open(Socket::new(stream), authority, sharing)).await;
+        let opened = opened.unwrap_or(Err(ConnectionError::Silent(SILENCE_LIMIT)));
+        opened.map_err(|error| self.explain_grpc_error(error, target, "before the answer"))
     }
+}
+
+fn open_for_calls<'a>(sender: Sender<'a>, target: &'a Target) -> BoxFuture<'a, Result<Arc<Channel>, Error>> {
+    Box::pin(async move { sender.connect_verified(target, &Budget::default(), clock::now(), Sharing::Calls).await })
+}
+
+fn keep_for_calls(pool: &Pool, target: &Target, channel: Arc<Channel>) {
+    pool.channels().add(&target.origin, false, channel);
 }

@@ -1,18 +1,20 @@
 //! A gRPC request and its headers.
 
-use std::io::{Cursor, Write};
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use http::HeaderValue;
+use http::header::{CONTENT_TYPE, TE, USER_AGENT};
+use http::uri::{self, PathAndQuery, Scheme};
+use http::{HeaderMap, HeaderName, HeaderValue, Method, Request, Uri, Version};
 
-use super::http2::hpack::HeaderEncoder;
-use crate::common::error::Effect;
+use crate::common::error::{Effect, Error, Result};
+use crate::common::status::Status;
 use crate::net::extra_headers::CurrentHeaders;
 
 /// The newest API that the library speaks. etcd only counts its requests by it.
-const API_VERSION: &str = "3.7";
+const API_VERSION: HeaderValue = HeaderValue::from_static("3.7");
+const AGENT: HeaderValue = HeaderValue::from_static(concat!("libetcd_client/", env!("CARGO_PKG_VERSION")));
 /// The server's timeout must not expire first: its error would leave a write in doubt that the client still waits for.
 const TIMEOUT_MARGIN_MS: u128 = 100;
 
@@ -28,8 +30,10 @@ pub struct GrpcRequest {
     pub token: Option<HeaderValue>,
     /// Whether the message has a password.
     pub has_password: bool,
-    /// Whether the method takes a stream, so that more messages may follow.
+    /// Whether the response is a stream of messages.
     pub is_streaming: bool,
+    /// Whether the request is a stream too, so that more messages may follow.
+    pub stays_open: bool,
     /// Makes a member refuse or end the call when it has no leader.
     pub needs_leader: bool,
     /// Whether many such requests, from all clients, can keep a server too busy to answer a PING.
@@ -43,7 +47,7 @@ pub struct GrpcRequest {
 
 /// The server, as the headers of a request name it, and the headers that the application adds for it.
 pub struct Authority {
-    pub host: Arc<str>,
+    pub host: uri::Authority,
     pub is_encrypted: bool,
     /// None unless the server is an endpoint of the application.
     pub headers: Option<CurrentHeaders>,
@@ -61,6 +65,7 @@ impl GrpcRequest {
             token,
             has_password: false,
             is_streaming: false,
+            stays_open: false,
             needs_leader: false,
             is_costly: false,
             expects_large_response: false,
@@ -69,44 +74,65 @@ impl GrpcRequest {
         }
     }
 
-    pub fn encode_headers(&self, authority: &Authority, encoder: &mut HeaderEncoder) {
-        encoder.begin_post(authority.is_encrypted);
-        let headers = authority.headers.as_ref().map(CurrentHeaders::get).unwrap_or_default();
-        encoder.add(":authority", headers.host().unwrap_or(&authority.host));
-        encoder.add(":path", self.method);
-        encoder.add("te", "trailers");
-        encoder.add("content-type", "application/grpc");
-        encoder.add("user-agent", concat!("libetcd_client/", env!("CARGO_PKG_VERSION")));
-        encoder.add("client-api-version", API_VERSION);
-        if let Some(time_left) = self.time_left {
-            encode_timeout(time_left, encoder);
+    pub fn head(&self, authority: &Authority) -> Result<Request<()>> {
+        self.build_head(authority)
+            .map_err(|error| Error::new(Status::InvalidArgument, format!("the request cannot be written: {error}")))
+    }
+
+    fn build_head(&self, authority: &Authority) -> http::Result<Request<()>> {
+        let extra = authority.headers.as_ref().map(CurrentHeaders::get).unwrap_or_default();
+        let mut parts = uri::Parts::default();
+        parts.scheme = Some(if authority.is_encrypted { Scheme::HTTPS } else { Scheme::HTTP });
+        parts.authority = Some(extra.host().map_or_else(|| Ok(authority.host.clone()), str::parse)?);
+        parts.path_and_query = Some(PathAndQuery::from_static(self.method));
+        let mut head = Request::new(());
+        *head.method_mut() = Method::POST;
+        *head.version_mut() = Version::HTTP_2;
+        *head.uri_mut() = Uri::from_parts(parts)?;
+        let headers = head.headers_mut();
+        *headers = HeaderMap::with_capacity(6);
+        headers.insert(TE, const { HeaderValue::from_static("trailers") });
+        headers.insert(CONTENT_TYPE, const { HeaderValue::from_static("application/grpc") });
+        headers.insert(USER_AGENT, AGENT);
+        headers.insert(const { HeaderName::from_static("client-api-version") }, API_VERSION);
+        if let Some(timeout) = self.time_left.and_then(encode_timeout) {
+            headers.insert(const { HeaderName::from_static("grpc-timeout") }, unindexed(timeout.try_into()?));
         }
         if self.needs_leader {
-            encoder.add("hasleader", "true");
+            headers.insert("hasleader", const { HeaderValue::from_static("true") });
         }
         if let Some(traceparent) = &self.traceparent {
-            // It differs for each call, so like a secret it stays out of the table of headers.
-            encoder.add_secret("traceparent", traceparent.as_bytes());
+            headers.insert("traceparent", unindexed(traceparent.parse()?));
         }
         // Calls are refused before this. But a stream that was open before the client got a secret still checks its member.
         if authority.has_eavesdropper {
-            return;
+            return Ok(head);
         }
-        headers.secret().for_each(|(name, value)| encoder.add_secret(name, value.as_bytes()));
+        for (name, value) in extra.secret() {
+            headers.try_insert(name.parse::<HeaderName>()?, unindexed(value.parse()?))?;
+        }
         if let Some(token) = &self.token {
-            encoder.add_secret("token", token.as_bytes());
+            headers.insert(const { HeaderName::from_static("token") }, unindexed(token.clone()));
         }
+        Ok(head)
     }
 }
 
-fn encode_timeout(time_left: Duration, encoder: &mut HeaderEncoder) {
+/// Keeps a value out of HTTP/2's table of headers, because it is a secret or differs for each call.
+fn unindexed(mut value: HeaderValue) -> HeaderValue {
+    value.set_sensitive(true);
+    value
+}
+
+/// A time of years does not fit, and is as good as none.
+fn encode_timeout(time_left: Duration) -> Option<String> {
     /// gRPC allows eight digits.
     const MAX: u128 = 99_999_999;
-    let (ms, mut text) = (time_left.as_millis() + TIMEOUT_MARGIN_MS, Cursor::new([0; 9]));
-    let written = if ms <= MAX { write!(text, "{ms}m") } else { write!(text, "{}S", ms.div_ceil(1000)) };
-    // A time of years does not fit, and is as good as none. The others would fill the table of headers.
-    if let (Ok(()), Some(value)) = (written, text.get_ref().get(..text.position() as usize)) {
-        encoder.add_secret("grpc-timeout", value);
+    let ms = time_left.as_millis() + TIMEOUT_MARGIN_MS;
+    match (ms, ms.div_ceil(1000)) {
+        (..=MAX, _) => Some(format!("{ms}m")),
+        (_, seconds @ ..=MAX) => Some(format!("{seconds}S")),
+        _ => None,
     }
 }
 
@@ -122,10 +148,10 @@ mod tests {
         let request = GrpcRequest::read("/test.Echo/Echo", Bytes::new(), Some(HeaderValue::from_static("hush")));
         for (has_eavesdropper, secrets) in [(false, 2), (true, 0)] {
             let headers = Some(CurrentHeaders::new(headers.clone()));
-            let authority = Authority { host: "etcd".into(), is_encrypted: false, headers, has_eavesdropper };
-            let mut encoder = HeaderEncoder::default();
-            request.encode_headers(&authority, &mut encoder);
-            assert_eq!(String::from_utf8_lossy(encoder.block()).matches("hush").count(), secrets);
+            let host = uri::Authority::from_static("etcd");
+            let head = request.head(&Authority { host, is_encrypted: false, headers, has_eavesdropper }).unwrap();
+            let sent = head.headers().values().filter(|value| *value == "hush");
+            assert_eq!(sent.map(HeaderValue::is_sensitive).collect::<Vec<_>>(), [true].repeat(secrets));
         }
     }
 }

@@ -1,10 +1,7 @@
-//! Chooses between reqwest and hyper. docs/contributing/dependencies.md lists the cases with their reasons.
+//! Chooses between reqwest and hyper. docs/contributing/dependencies.md has the reasons.
 
-use crate::common::simulation;
 use crate::net::message::{Request, Target};
 use crate::net::transport::LARGE_UPLOAD;
-use crate::net::url::Address;
-use crate::rt::lane;
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Carrier {
@@ -13,30 +10,18 @@ pub enum Carrier {
     Hyper,
 }
 
-/// The choice of a client's settings, by which a lane also knows whether it needs a runtime.
-pub fn for_client(setting: Carrier, has_dialer: bool) -> Carrier {
-    if has_dialer { Carrier::Hyper } else { setting }
-}
-
-/// Chooses for one request. `preferred` is from `for_client`.
+/// Chooses for one request. `preferred` is the client's setting, and `is_direct` is from `Connector::is_direct`.
 ///
 /// If reqwest is chosen and then cannot open the connection, hyper stands in for it: see `opening.rs`.
-pub fn choose(preferred: Carrier, is_background: bool, request: &Request, target: &Target) -> Carrier {
-    let has_runtime = if is_background { simulation::current().is_none() } else { lane::has_runtime() };
-    let is_small = request.body.len().saturating_add(target.path_and_query.len()) as u64 <= max_size(target);
-    if preferred == Carrier::Reqwest && has_runtime && is_small && is_kept_in_a_url(&target.path_and_query) {
+pub fn choose(preferred: Carrier, is_direct: bool, request: &Request, target: &Target) -> Carrier {
+    // reqwest hides its socket, so the kernel cannot be asked how far an upload has got. And it writes the rest of an
+    // abandoned request whenever it next runs. So it gets only what a socket takes at once.
+    let is_small = request.body.len().saturating_add(target.path_and_query.len()) as u64 <= LARGE_UPLOAD;
+    if preferred == Carrier::Reqwest && is_direct && is_small && is_kept_in_a_url(&target.path_and_query) {
         Carrier::Reqwest
     } else {
         Carrier::Hyper
     }
-}
-
-/// reqwest hides its socket, so the kernel cannot be asked how far an upload has got. And it writes the rest of an
-/// abandoned request whenever it next runs. So it gets only what a socket takes at once.
-fn max_size(target: &Target) -> u64 {
-    // On macOS and FreeBSD, a Unix socket may take only 8 KiB.
-    let has_small_buffer = !cfg!(target_os = "linux") && matches!(target.origin.address, Address::Unix { .. });
-    if has_small_buffer { 4 << 10 } else { LARGE_UPLOAD }
 }
 
 /// reqwest treats a URL as a browser does: it resolves dot segments, even encoded ones, and replaces some characters.

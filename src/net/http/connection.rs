@@ -73,7 +73,7 @@ impl Connection {
             engine,
             byte_counts,
             route,
-            idle_since: clock::read(),
+            idle_since: clock::now(),
             requests: 0,
             permit: None,
             unchecked_bytes: 0,
@@ -97,6 +97,11 @@ impl Connection {
     /// Whether an earlier request used this connection. Only then can the server have closed it while it was idle.
     pub fn is_reused(&self) -> bool {
         self.requests > 1
+    }
+
+    /// For a connection that has to wait for its first request, so that the server may close it meanwhile.
+    pub fn count_as_used(&mut self) {
+        self.requests += 1;
     }
 
     pub fn idle_since(&self) -> Instant {

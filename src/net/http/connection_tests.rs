@@ -9,9 +9,6 @@ use crate::net::extra_headers::ExtraHeaders;
 use crate::net::message::{HttpResponse, Request, Target};
 use crate::net::pool::Pool;
 use crate::net::url::Url;
-use crate::rt::lane::driver::Driver;
-use crate::rt::lane::socket::LaneSocket;
-use crate::rt::resources::Resources;
 
 /// The server reads up to an exclamation mark, and responds with 1,000 bytes.
 fn exchange(body: Bytes) -> (HttpResponse, Option<Box<Connection>>) {
@@ -21,17 +18,19 @@ fn exchange(body: Bytes) -> (HttpResponse, Option<Box<Connection>>) {
         let response = format!("HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\n{}", "x".repeat(1000));
         theirs.write_all(response.as_bytes()).map(|()| theirs).expect("written")
     });
-    let (url, pool) = (Url::parse("http://etcd").expect("a URL"), Pool::for_lane(Arc::default()));
+    let (url, pool) = (Url::parse("http://etcd").expect("a URL"), Pool::separate());
     let target = &Target::new(url.origin().clone(), url.host_header().clone(), "/".into());
     let request = &Request { body, method: http::Method::PUT, ..Request::get("/") };
     let sending = async {
-        let socket = LaneSocket::adopt(ours.into()).expect("adopted");
+        ours.set_nonblocking(true).expect("nonblocking");
+        let socket = tokio::net::UnixStream::from_std(ours).expect("adopted");
         let mut connection = Connection::on_hyper(Stream::Plain(socket.into()), Carrier::Hyper).await;
         let outgoing = Outgoing { request, target, via: None, extra_headers: &ExtraHeaders::default() };
         let head = connection.send(&outgoing, true).await.expect("a head");
         StreamingResponse::new(head, connection).complete(&pool, target, 1000).await.expect("a response")
     };
-    let response = Driver::new().expect("a driver").block_on(|| sending, None);
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
+    let response = runtime.block_on(sending);
     serving.join().expect("no panic");
     (response, pool.take(target, Carrier::Hyper))
 }

@@ -1,5 +1,5 @@
 //! A connection on hyper, over a socket of ours, which counts the bytes that leave. The call that uses it also drives
-//! it, so it needs no task and no runtime.
+//! it, so nothing is written after the call has ended.
 
 use std::io;
 use std::pin::{Pin, pin};
@@ -49,7 +49,7 @@ struct Driver {
 
 struct Shared {
     state: Mutex<State>,
-    /// hyper's two halves wake each other. Passing that on would cost a lane a system call each time.
+    /// hyper's two halves wake each other. Passing that on would cost a poll of the whole call each time.
     is_woken: AtomicBool,
 }
 

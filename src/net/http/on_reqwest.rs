@@ -24,32 +24,26 @@ use super::outgoing::Outgoing;
 use crate::common::mutex::Mutex;
 use crate::net::transport::ByteCounts;
 use crate::rt::future::{BoxFuture, boxed_cold};
-use crate::rt::lane::RuntimeUse;
 use crate::rt::turn::turn;
 
 type BoxError = Box<dyn StdError + Send + Sync>;
 
+/// Stands in a URL whose host means nothing: the address is given, and each request has its own `Host` header.
+pub const ANY_HOST: &str = "http://etcd";
+
 pub struct OnReqwest {
     client: Client,
-    /// What precedes the path in the URL of a request.
-    base: Box<str>,
     /// That of the current response.
     body: Option<Body>,
-    _runtime: RuntimeUse,
 }
 
 impl OnReqwest {
     /// Connects to `url`, and sends nothing.
-    pub async fn connect(
-        builder: ClientBuilder,
-        url: Url,
-        base: &str,
-        runtime: RuntimeUse,
-    ) -> Result<OnReqwest, reqwest::Error> {
+    pub async fn connect(builder: ClientBuilder, url: Url) -> Result<OnReqwest, reqwest::Error> {
         let client = build(builder)?;
         match client.execute(reqwest::Request::new(http::Method::GET, url)).await {
             Err(error) if find::<Withheld>(&error).is_none() => Err(error),
-            _ => Ok(OnReqwest { client, base: base.into(), body: None, _runtime: runtime }),
+            _ => Ok(OnReqwest { client, body: None }),
         }
     }
 
@@ -86,7 +80,7 @@ impl OnReqwest {
     }
 
     fn request(&self, outgoing: &Outgoing<'_>) -> Result<reqwest::Request, ConnectionError> {
-        let url = Url::parse(&[&*self.base, &outgoing.target.path_and_query].concat());
+        let url = Url::parse(&[ANY_HOST, &outgoing.target.path_and_query].concat());
         let mut request =
             reqwest::Request::new(outgoing.request.method.clone(), url.map_err(ConnectionError::invalid_request)?);
         *request.headers_mut() = outgoing.headers().map_err(ConnectionError::invalid_request)?;

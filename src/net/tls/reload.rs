@@ -75,7 +75,7 @@ impl Configs {
         material.warnings.iter().for_each(|warning| log.write(Level::Warn, warning));
         let config = if settings.wants_system_roots() { None } else { material.config(&settings, &[]) };
         let has_regular_files = settings.paths().any(|path| !settings.files.is_kept(path));
-        let state = Mutex::new(State { config, checked_at: clock::read(), running: None, reports: Vec::new() });
+        let state = Mutex::new(State { config, checked_at: clock::now(), running: None, reports: Vec::new() });
         let loaded = Mutex::new(loaded);
         Ok(Configs { shared: Arc::new(Shared { settings, state, loaded }), log, has_regular_files })
     }
@@ -108,7 +108,7 @@ impl Configs {
                     }
                     return Ok(config.clone());
                 }
-                (_, None) => state.checked_at = clock::read(),
+                (_, None) => state.checked_at = clock::now(),
                 (_, Some(_)) => {}
             }
             let waiters = &mut state.running.get_or_insert_default().waiters;

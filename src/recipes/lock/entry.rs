@@ -159,9 +159,9 @@ impl Remover {
     async fn remove_late_entries(self, api: Api) -> Result<()> {
         let settings = WatchSettings { skip_deletes: true, ..WatchSettings::default() };
         let mut puts = Changes::new(&api, KeyRange::single(self.lock_key.key.bytes())?, settings)?;
-        let until = clock::read() + LATE_ENTRY_INTERVAL;
+        let until = clock::now() + LATE_ENTRY_INTERVAL;
         // A removal has no time limit: a delete that arrived after the turn had passed on would strike the next holder.
-        while let Some(left) = until.checked_duration_since(clock::read())
+        while let Some(left) = until.checked_duration_since(clock::now())
             && let Ok(_turn) = clock::timeout(left, self.turn_after(&mut puts)).await
         {
             self.remove_any(&api).await?;

@@ -29,7 +29,7 @@ impl EntryWatch {
     /// A request that was sent at the uptime `asked_at` has found the entry at revision `seen`. Sends nothing.
     pub fn new(api: &Api, key: &EntryKey, seen: i64, asked_at: Duration) -> Result<EntryWatch> {
         let deletions = Changes::deletions(api, key.bytes(), seen)?.asked_at(asked_at);
-        let starts_at = (asked_at + WATCH_DELAY).checked_sub(clock::uptime()).map(|left| clock::read() + left);
+        let starts_at = (asked_at + WATCH_DELAY).checked_sub(clock::uptime()).map(|left| clock::now() + left);
         Ok(EntryWatch { deletions, seen, starts_at })
     }
 

@@ -186,14 +186,14 @@ impl Mirror {
         condition: &(dyn Fn(&Snapshot) -> bool + Sync),
     ) -> Result<Arc<Snapshot>> {
         let _running = self.client.enter()?;
-        let (snapshots, started, mut pauses) = (&self.replica.snapshots, clock::read(), pauses::CALL);
+        let (snapshots, started, mut pauses) = (&self.replica.snapshots, clock::now(), pauses::CALL);
         let refusals = snapshots.latest().refusals;
         let is_over = |snapshot: &Snapshot| condition(snapshot) || snapshot.refusals != refusals;
         let (mut over, mut interrupted) = (pin!(snapshots.wait_for(&is_over)), pin!(self.interrupted(context)));
         self.ensure_active(context, started)?;
         loop {
             let wanted = wanted.or_else(|| snapshots.latest().is_refused().then_some(Wanted::Revision(0)));
-            let demand_at = wanted.map(|_| clock::read() + pauses.next_pause());
+            let demand_at = wanted.map(|_| clock::now() + pauses.next_pause());
             let until = [demand_at, context.and_then(Context::deadline)].into_iter().flatten().min();
             if let Some(First::Right(snapshot)) = waiter.until(first(interrupted.as_mut(), over.as_mut()), until).await
             {

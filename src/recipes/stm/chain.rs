@@ -60,7 +60,7 @@ pub fn start(client: &Client, id: ChainId) -> Result<()> {
 
 /// Hands the result of a function to the chain that has offered its value, and waits for the commit.
 pub async fn propose(api: &Api, reply: oneshot::Sender<Proposal>, value: Option<KeyValue>) -> Verdict {
-    let (context, started, is_write) = (api.caller.context.as_ref(), clock::read(), value.is_some());
+    let (context, started, is_write) = (api.caller.context.as_ref(), clock::now(), value.is_some());
     let (commit, (verdict, decided)) = (Arc::new(OnceLock::new()), oneshot::channel());
     if reply.send(Proposal { value, context: context.cloned(), commit: commit.clone(), verdict }).is_err() {
         return Verdict::RunAlone;
@@ -110,7 +110,7 @@ impl Chain {
         let turn = self.turns.clone().wait(patience(deadline)).await;
 
         // The chain knows what it has written. But the read gives the last group time to return, and other clients a gap.
-        let (run, started) = (Mutex::new(Run::default()), clock::read());
+        let (run, started) = (Mutex::new(Run::default()), clock::now());
         run.lock().known = self.known.take().filter(|_| !turn.has_waited);
         let wanted = run.lock().keys_to_fetch(&self.id.key).ok()?;
         requests::fetch(&self.api.with_context(within(None, Some(MAX_PAUSE))), &run, wanted).await.ok()?;
@@ -126,7 +126,7 @@ impl Chain {
         };
         run.lock().put(self.id.key.clone(), value, None);
 
-        let (mut waiters, size, started) = (Some(waiters), group.len(), clock::read());
+        let (mut waiters, size, started) = (Some(waiters), group.len(), clock::now());
         if size > 1 {
             reach(Branch::UpdatesAreCombined);
             self.api.cluster().metrics.record_batch(size);
@@ -187,7 +187,7 @@ impl Chain {
             (run.read(self.id.key.clone()), run.revision, run.responder)
         };
         let lease = value.as_ref().map_or(0, |stored| stored.entry.lease);
-        let (mut oldest, mut group, started) = (Some(oldest), Vec::new(), clock::read());
+        let (mut oldest, mut group, started) = (Some(oldest), Vec::new(), clock::now());
         let (mut earliest_deadline, mut max_wait) = (None, MAX_WAIT);
         while group.len() < self.max_group
             && clock::since(started) < max_wait
@@ -218,7 +218,7 @@ impl Chain {
         writers: &mut [Proposal],
         progress: Arc<BatchProgress>,
     ) -> Option<Result<Box<KvResponse>>> {
-        let context = Some(Context::since(clock::read(), latest_deadline(writers)));
+        let context = Some(Context::since(clock::now(), latest_deadline(writers)));
         let api =
             self.api.with_caller(Caller { context, batch_progress: Some(progress.clone()), ..self.api.caller.clone() });
         let given_up = poll_fn(|waker| {
@@ -256,7 +256,7 @@ fn seal(group: &mut Vec<Proposal>) -> Arc<BatchProgress> {
 }
 
 fn latest_deadline(group: &[Proposal]) -> Option<Instant> {
-    group.iter().try_fold(clock::read(), |latest, proposal| Some(latest.max(proposal.context.as_ref()?.deadline()?)))
+    group.iter().try_fold(clock::now(), |latest, proposal| Some(latest.max(proposal.context.as_ref()?.deadline()?)))
 }
 
 fn announce(group: Vec<Proposal>, verdict: &Verdict) {

@@ -137,7 +137,7 @@ impl Stm {
             drop(admitted);
             return Err(self.wait_for_deadline(api).await);
         }
-        let started = clock::read();
+        let started = clock::now();
         let result = Box::pin(requests::commit(api, &self.run, self.fence.as_deref())).await;
         let commit_time = clock::since(started);
         self.contest.lock().on_request(commit_time);

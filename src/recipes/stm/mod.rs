@@ -56,7 +56,7 @@ impl Stm {
     /// Sends nothing.
     pub fn new(client: Arc<Client>, fence: Option<Fence>) -> Result<Arc<Stm>> {
         client.ensure_open()?;
-        let started = clock::read();
+        let started = clock::now();
         let default_deadline = client.cluster.config.request_timeout.and_then(|limit| started.checked_add(limit));
         let (in_call, run, contest) = Default::default();
         Ok(Arc::new(Stm { client, started, default_deadline, fence: fence.map(Arc::new), in_call, run, contest }))
@@ -162,7 +162,7 @@ impl Stm {
                 ));
             }
             let _admitted = self.client.admit(api.caller.context.as_ref()).await?;
-            let started = clock::read();
+            let started = clock::now();
             // Boxed, so that calls are small while they wait.
             Box::pin(requests::fetch(api, &self.run, wanted)).await?;
             self.contest.lock().on_request(clock::since(started));
@@ -198,7 +198,7 @@ impl Stm {
 
     fn api(&self, dispatcher: Dispatcher, has_context: bool) -> Api {
         let left =
-            self.default_deadline.filter(|_| !has_context).map(|end| end.saturating_duration_since(clock::read()));
+            self.default_deadline.filter(|_| !has_context).map(|end| end.saturating_duration_since(clock::now()));
         let context: Option<Context> = within(dispatcher.caller.context.as_ref(), left);
         dispatcher.with_context(context).into_native()
     }

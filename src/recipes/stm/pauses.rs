@@ -30,7 +30,7 @@ impl Pauses {
     /// that has lost for long tries in a burst, which lasts from one such gap to the next.
     pub fn next(&mut self, commit_time: Duration, deadline: Option<Instant>) -> Option<Duration> {
         self.conflicts = self.conflicts.saturating_add(1);
-        let (began, wait) = self.next_burst.get_or_insert_with(|| (clock::read(), patience(deadline)));
+        let (began, wait) = self.next_burst.get_or_insert_with(|| (clock::now(), patience(deadline)));
         let lost_for = clock::since(*began);
         if self.burst == 0 && lost_for >= *wait {
             self.burst = HANDOVERS_IN_A_ROW + 2;
@@ -63,5 +63,5 @@ pub fn is_too_late_to_commit(deadline: Option<Instant>, round_trip: Duration, re
 }
 
 fn time_left(deadline: Option<Instant>) -> Duration {
-    deadline.map_or(Duration::MAX, |end| end.saturating_duration_since(clock::read()))
+    deadline.map_or(Duration::MAX, |end| end.saturating_duration_since(clock::now()))
 }

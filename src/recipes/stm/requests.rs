@@ -99,7 +99,7 @@ async fn send_commit(
     let request = KvRequest::new(&KvCall::Commit(&txn), &api.config().namespace)?;
     let mut request = request.with_receipt(api.cluster().receipt_range.as_ref())?;
     request.read_set = run.lock().read_set(api)?;
-    let started = clock::read();
+    let started = clock::now();
     let response = kv::run(api, &request).await.map_err(|error| {
         // With receipts, an earlier copy of the request may have been applied although this one was refused.
         let is_refused = api.cluster().receipt_range.is_none() && begins_refusal_with_get(error.response_head());

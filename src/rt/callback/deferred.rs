@@ -21,7 +21,7 @@ thread_local! {
 pub struct Deferring(());
 
 impl Deferring {
-    /// `runtime` must run its tasks on this thread.
+    /// This thread must be about to run the tasks of `runtime` for good.
     pub fn begin(runtime: &tokio::runtime::Runtime) -> Deferring {
         DEFERRED.with_borrow_mut(|deferred| **deferred = Some(Deferred::default()));
         runtime.spawn(std::future::poll_fn(wake_deferred));
@@ -52,8 +52,11 @@ fn wake_deferred(context: &mut Context<'_>) -> Poll<()> {
     while let Some(waker) = DEFERRED.with_borrow_mut(|deferred| deferred.as_mut()?.wakers.pop()) {
         waker.wake();
     }
-    DEFERRED
-        .with_borrow_mut(|deferred| deferred.as_mut().map(|deferred| deferred.task = Some(context.waker().clone())));
+    DEFERRED.with_borrow_mut(|deferred| match deferred.as_mut() {
+        Some(deferred) => deferred.task = Some(context.waker().clone()),
+        // A caller still turns the runtime, and is about to hand it over.
+        None => context.waker().wake_by_ref(),
+    });
     Poll::Pending
 }
 

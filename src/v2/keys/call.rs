@@ -52,7 +52,7 @@ async fn read_and_write(caller: &Caller, refusal: &ReadRefusal, write: &Request)
     // The endpoint that answers is pinned, so the write begins there.
     let answered = run_at(&caller.preparing_write(), caller.all_endpoints(), &read).await?;
     if index_of(&answered.response).unwrap_or(0) == 0 {
-        *refusal.0.lock() = Some(clock::read());
+        *refusal.0.lock() = Some(clock::now());
     }
     match run_at(caller, caller.all_endpoints(), write).await {
         Ok(written) => Ok(Answered { errors: join_errors(answered.errors, &written.errors), ..written }),

@@ -67,7 +67,7 @@ pub struct CheckSchedule {
 impl CheckSchedule {
     /// `index` is the current store index.
     pub fn new(index: u64) -> CheckSchedule {
-        let now = clock::read();
+        let now = clock::now();
         CheckSchedule {
             move_signal: MoveSignal::default(),
             opened_at: now,
@@ -147,11 +147,11 @@ impl CheckSchedule {
         self.checked_at = None;
         // The watch may now wait for its reader, and must not hold up the queue meanwhile.
         self.queued = None;
-        self.unverified_since = clock::read();
+        self.unverified_since = clock::now();
     }
 
     pub fn record_history_check(&mut self) {
-        self.unverified_since = clock::read();
+        self.unverified_since = clock::now();
     }
 
     /// True if the connection may have died since it was last verified. The threshold is half the longest interval, so
@@ -189,7 +189,7 @@ impl CheckSchedule {
     pub fn record_member_check(&mut self, asked_at: Instant, index: u64) {
         self.has_passed_check = true;
         self.checked_at = Some(asked_at);
-        self.record_index(clock::read(), index);
+        self.record_index(clock::now(), index);
     }
 
     fn record_index(&mut self, now: Instant, index: u64) {

@@ -160,7 +160,7 @@ impl SilenceMonitor<'_> {
             // With this limit, a client's only watch is never held up for longer than its usual interval.
             let max_pause = if has_password { idle_timeout.mul_f64(SILENCE_SHARE) } else { Duration::ZERO };
             let (turns, time_left) = (self.state.history_checks.clone(), schedule.time_left_in_history());
-            let (log, queued_at) = (self.caller.config().log.clone(), clock::read());
+            let (log, queued_at) = (self.caller.config().log.clone(), clock::now());
             let turn = async move {
                 let turn = turns.clone().wait(need, max_pause, time_left).await;
                 if has_password && clock::since(queued_at) > idle_timeout / 2 {
@@ -175,7 +175,7 @@ impl SilenceMonitor<'_> {
 
     /// Runs the regular check of the member, and returns the store index.
     async fn check_member(&self, endpoint: &Endpoint, schedule: &mut CheckSchedule, interval: Duration) -> Result<u64> {
-        let (asked_at, max_age) = (clock::read(), schedule.max_check_age(interval));
+        let (asked_at, max_age) = (clock::now(), schedule.max_check_age(interval));
         // A slow check is already old when it ends. If it did not count, each waiting watch would send its own.
         let is_usable = |check: &Check| check.is_younger_than(max_age) || check.has_passed_since(asked_at);
         let check = self.check_unless(endpoint, is_usable).await;
@@ -193,7 +193,7 @@ impl SilenceMonitor<'_> {
         if !position.is_ahead_of(seen) {
             return Ok(None);
         }
-        let asked_at = clock::read();
+        let asked_at = clock::now();
         let index = Box::pin(self.check_unless(endpoint, |check| check.started_at > asked_at)).await.result?;
         Ok(Some(index).filter(|index| position.is_ahead_of(*index)))
     }
@@ -298,7 +298,7 @@ impl SilenceMonitor<'_> {
     async fn send_timed(&self, endpoint: &Endpoint, request: &Request, body_timeout: Duration) -> Result<WatchReply> {
         let (turns, limit) = (&self.state.history_checks, check_timeout(self.idle_timeout, SILENCE_SHARE));
         let timeout = turns.response_time().saturating_mul(2).min(limit).max(HISTORY_WAIT);
-        let started = clock::read();
+        let started = clock::now();
         let reply = call::send_watch(self.caller, endpoint, request, timeout, body_timeout).await;
         let after_head = if matches!(reply, Ok(WatchReply::Pending(_))) { body_timeout } else { Duration::ZERO };
         turns.record_response_time(clock::since(started).saturating_sub(after_head));

@@ -98,7 +98,7 @@ impl Turns {
                 rest => clock::sleep(rest).await,
             }
         }
-        *last_start = Some(clock::read());
+        *last_start = Some(clock::now());
     }
 
     /// How long the last check waited for the head of its response.

@@ -5,15 +5,15 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::queue::{Batches, Candidate, Runners, Ticket};
+use super::queue::{Batches, Candidate, Ticket};
 use super::seats::{Ending, Seat};
 use crate::cluster::call::describe_interruption;
 use crate::cluster::caller::interruption;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
+use crate::rt::clock;
 use crate::rt::context::Context;
 use crate::rt::future::{First, first};
-use crate::rt::{clock, lane};
 use crate::types::kv::response::{KvResponse, Responder};
 use crate::v3::kv::{Footprint, KeyCall, KvRequest, SingleKey};
 use crate::v3::{Api, kv};
@@ -49,7 +49,7 @@ fn response_len(error: &Error) -> Result<usize, &Error> {
 pub struct Turn<'a> {
     api: &'a Api,
     candidate: Candidate<'a>,
-    seat: Option<Seat<'a>>,
+    seat: Option<Seat>,
     ticket: Ticket<'a>,
     started: Instant,
     /// When its wait for a batch has ended.
@@ -70,16 +70,7 @@ fn candidate<'a>(api: &'a Api, request: &'a KvRequest, started: Instant) -> Opti
         return None;
     }
     let (kind, footprint) = classify(api, request)?;
-    let runners = if lane::shares_sockets() { Runners::Threads } else { Runners::Tasks };
-    // On Windows, the sockets of a request are tied to the lane that has begun it.
-    (runners == Runners::Threads || caller.pool.is_background()).then(|| Candidate {
-        request,
-        kind,
-        footprint,
-        runners,
-        context: caller.context.as_ref(),
-        deadline: caller.deadline(started),
-    })
+    Some(Candidate { request, kind, footprint, context: caller.context.as_ref(), deadline: caller.deadline(started) })
 }
 
 /// Returns None if the settings or the servers keep such a request out of batches.
@@ -128,16 +119,10 @@ impl Turn<'_> {
         Cow::Owned(self.api.with_context(Some(Context::since(self.started, self.candidate.deadline))))
     }
 
-    /// Records a call that has sent no request of its own. If it is a future, its batch counts until the result is taken.
+    /// Records a call that has sent no request of its own.
     pub fn end_in_batch(&self, has_failed: bool) {
         let Some(seat) = &self.seat else { return };
         seat.progress().record_call(&self.api.caller, self.started, has_failed);
-        if !has_failed
-            && let Some(result) = self.api.caller.pending_result.upgrade()
-            && let Some(guard) = seat.until_taken()
-        {
-            result.keep_until_taken(guard);
-        }
     }
 
     /// `result` has the size of the response. Returns who has answered the last batch.
@@ -146,7 +131,7 @@ impl Turn<'_> {
     }
 }
 
-fn is_answered(seat: &Seat<'_>) -> bool {
+fn is_answered(seat: &Seat) -> bool {
     let Some((Ending::Answered(answer), part)) = seat.ending() else { return false };
     part.is_none_or(|part| !answer.lost_parts.contains_key(&part))
 }
@@ -154,7 +139,7 @@ fn is_answered(seat: &Seat<'_>) -> bool {
 async fn wait_seated(
     api: &Api,
     candidate: &Candidate<'_>,
-    seat: &mut Seat<'_>,
+    seat: &mut Seat,
     started: Instant,
 ) -> Result<Option<Box<KvResponse>>> {
     let context = candidate.context;

@@ -1,6 +1,6 @@
 //! Adds up what the calls of a batch take of the limits on a request and its response.
 
-use crate::net::grpc::stream::MAX_SMALL_REQUEST;
+use crate::net::grpc::upload::MAX_SMALL_REQUEST;
 use crate::v3::kv::{Footprint, KvRequest};
 use crate::v3::server_limits::Room;
 

@@ -59,7 +59,7 @@ async fn get_at_one_revision(api: &Api, keys: &KeyList, mut query: Query) -> Res
     while let Some(part) = parts.next() {
         let messages = part.clone().map(|number| get_request(api, keys.get(number), query).map(|get| get.message));
         let messages = messages.collect::<Result<Vec<Bytes>>>()?;
-        let (timed, transfer, started) = (with_timeout(api), Transfer::default(), clock::read());
+        let (timed, transfer, started) = (with_timeout(api), Transfer::default(), clock::now());
         let bound = Bound::Part(&transfer, (&parts.sizer, part.len() as u64));
         let result = match part.len() {
             1 => kv::run(&timed, &get_request(api, keys.get(part.start), query)?).await.map(|response| *response),
@@ -110,7 +110,7 @@ pub async fn put(api: &Api, puts: &ManyPuts) -> Result<Box<KvResponse>> {
     let mut last = Found::new(0)?.into_response(0);
     while let Some(part) = parts.next() {
         let put = |number| Operation::put(puts.keys.get(number), puts.values.get(number), Some(&puts.options));
-        let (timed, namespace, started) = (with_timeout(api), &api.config().namespace, clock::read());
+        let (timed, namespace, started) = (with_timeout(api), &api.config().namespace, clock::now());
         let mut messages = Vec::new();
         let sending = async {
             let message = |number| Ok(KvRequest::new(&KvCall::Single(put(number)?), namespace)?.message);

@@ -8,7 +8,7 @@
 //!
 //! Start reading at `call.rs`. `queue.rs` decides whether a call waits and when its batch leaves, and `backoff.rs` when
 //! calls had better go alone. `load.rs` tells when a batch is full.
-//! `seats.rs` lets the calls of a batch run its request without a thread. `transaction.rs` sends it, within the limits
+//! `seats.rs` keeps the calls of a batch, and the task of its request. `transaction.rs` sends it, within the limits
 //! that `v3/server_limits.rs` has learned. `many.rs` uses that for one call with many keys.
 
 mod backoff;

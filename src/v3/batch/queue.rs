@@ -2,16 +2,10 @@
 //!
 //! Calls wait only in a crowd: while several others of their kind are under way, the last of which has just left. Their
 //! batch leaves when those have returned, or take longer than `latency.rs` allows. So its size follows the load.
-//!
-//! A future has returned only when its result is taken. If it stopped counting earlier, the next batch would leave before
-//! the callers of this one are back, and they would form two groups that take turns.
 
 use std::hash::{DefaultHasher, Hasher};
 use std::sync::Arc;
-use std::task::Waker;
 use std::time::{Duration, Instant};
-
-use tokio::sync::oneshot;
 
 use super::backoff::{BatchBackoff, LARGE_VALUE};
 use super::latency::Latency;
@@ -19,9 +13,8 @@ use super::load::Load;
 use super::seats::{Batch, Seat};
 use crate::common::error::{Error, Result};
 use crate::common::mutex::{Mutex, MutexGuard};
-use crate::rt::completion::Guard;
+use crate::rt::clock;
 use crate::rt::context::Context;
-use crate::rt::{self, clock};
 use crate::types::kv::response::{KvResponse, Responder};
 use crate::v3::Api;
 use crate::v3::kv::{Footprint, KeyCall, KvRequest};
@@ -32,24 +25,12 @@ const MIN_CROWD: usize = 2;
 /// A call waits only if it has this many times the longest wait left.
 const MIN_DELAYS_LEFT: u32 = 8;
 
-/// The thread that takes the last result of a batch needs a few microseconds to start its next call, which is less than a
-/// timer can wait. With one yield, a tenth of the callers miss the next batch.
-const YIELDS_FOR_LAST_CALLER: usize = 8;
-
-/// Who runs a call. A request can pass from one lane to another, but not to the background thread.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Runners {
-    Threads,
-    Tasks,
-}
-
 /// A call that may share a request.
 pub struct Candidate<'a> {
     pub request: &'a KvRequest,
     pub kind: KeyCall,
     /// Set for a transaction.
     pub footprint: Option<Arc<Footprint>>,
-    pub runners: Runners,
     pub context: Option<&'a Context>,
     pub deadline: Option<Instant>,
 }
@@ -79,16 +60,14 @@ struct State {
     backoff: BatchBackoff,
 }
 
-/// The kind of the calls, who runs them, and whether their keys lie in the namespace.
-type LineId = (KeyCall, Runners, bool);
+/// The kind of the calls, and whether their keys lie in the namespace.
+type LineId = (KeyCall, bool);
 
 /// The calls that can share a request.
 struct Line {
     id: LineId,
     /// Those that wait, and those that are under way.
     calls: usize,
-    /// The answered batches whose results the application has not all taken yet.
-    untaken_batches: usize,
     last_departure: Instant,
     latency: Latency,
     open: Vec<Open>,
@@ -115,12 +94,12 @@ impl Batches {
     /// A call without a seat goes alone.
     pub(super) fn enter<'a>(
         self: &'a Arc<Self>,
-        api: &'a Api,
+        api: &Api,
         call: &Candidate<'_>,
         now: Instant,
-    ) -> (Ticket<'a>, Option<Seat<'a>>) {
+    ) -> (Ticket<'a>, Option<Seat>) {
         let mut state = self.0.lock();
-        let number = state.find_line((call.kind, call.runners, call.request.has_namespace), now);
+        let number = state.find_line((call.kind, call.request.has_namespace), now);
         let State { lines, backoff } = &mut *state;
         let seat = lines.get_mut(number).and_then(|line| {
             let seat = line.join(self, api, number, call, backoff, now);
@@ -153,34 +132,6 @@ impl Batches {
         }
     }
 
-    /// Counts an answered batch as a crowd until the guard is dropped. A result may never be taken, so that also ends when
-    /// the next batch has to leave.
-    pub(super) fn count_until_taken(self: &Arc<Self>, number: usize) -> Option<Guard> {
-        let mut state = self.0.lock();
-        let line = state.lines.get_mut(number)?;
-        let leaves_by = line.last_departure + line.latency.delay();
-        let left = leaves_by.checked_duration_since(clock::now())?;
-        line.untaken_batches += 1;
-        drop(state);
-        let (guard, taken) = oneshot::channel::<()>();
-        let batches = self.clone();
-        rt::spawn(async move {
-            _ = clock::timeout(left, taken).await;
-            for _ in 0..YIELDS_FOR_LAST_CALLER {
-                tokio::task::yield_now().await;
-            }
-            batches.stop_counting(number);
-        });
-        Some(Arc::new(guard))
-    }
-
-    fn stop_counting(&self, number: usize) {
-        let mut state = self.0.lock();
-        let Some(line) = state.lines.get_mut(number) else { return };
-        line.untaken_batches -= 1;
-        wake_leaders_if_due(state, number);
-    }
-
     pub(super) fn max_response(&self) -> usize {
         self.0.lock().backoff.max_response()
     }
@@ -193,14 +144,7 @@ impl Batches {
 impl State {
     fn find_line(&mut self, id: LineId, now: Instant) -> usize {
         self.lines.iter().position(|line| line.id == id).unwrap_or_else(|| {
-            self.lines.push(Line {
-                id,
-                calls: 0,
-                untaken_batches: 0,
-                last_departure: now,
-                latency: Latency::default(),
-                open: Vec::new(),
-            });
+            self.lines.push(Line { id, calls: 0, last_departure: now, latency: Latency::default(), open: Vec::new() });
             self.lines.len() - 1
         })
     }
@@ -208,15 +152,15 @@ impl State {
 
 impl Line {
     /// Returns None if the call goes alone.
-    fn join<'a>(
+    fn join(
         &mut self,
-        batches: &'a Arc<Batches>,
-        api: &'a Api,
+        batches: &Arc<Batches>,
+        api: &Api,
         number: usize,
         call: &Candidate<'_>,
         backoff: &mut BatchBackoff,
         now: Instant,
-    ) -> Option<Seat<'a>> {
+    ) -> Option<Seat> {
         let (may_share, is_crowded) = (backoff.admits(call), self.is_crowded());
         if !may_share || (!is_crowded && self.open.is_empty()) {
             return None;
@@ -236,15 +180,14 @@ impl Line {
             Some(position) => position,
             None if !is_crowded || now >= leaves_by => return None,
             None => {
-                self.open.push(Open { batch: Batch::new(call, number), deadline_bucket, leaves_by });
+                self.open.push(Open { batch: Batch::start(batches, api, call, number), deadline_bucket, leaves_by });
                 self.open.len() - 1
             }
         };
         let open = self.open.get(position)?;
-        let (seat, total) = open.batch.join(batches, api, call, &room)?;
+        let (seat, total) = open.batch.join(call, &room)?;
         if !is_crowded || now >= open.leaves_by || !total.has_room_for(load, &room) {
-            // This call is running anyway, while the one that has opened the batch would have to be woken.
-            seat.take_lead();
+            open.batch.wake();
             self.close(position, now);
         }
         Some(seat)
@@ -252,7 +195,7 @@ impl Line {
 
     fn is_crowded(&self) -> bool {
         let waiting: usize = self.open.iter().map(|open| open.batch.len()).sum();
-        self.calls >= MIN_CROWD + waiting || self.untaken_batches > 0
+        self.calls >= MIN_CROWD + waiting
     }
 
     fn close(&mut self, position: usize, now: Instant) {
@@ -294,15 +237,10 @@ impl Drop for Ticket<'_> {
 fn leave_line(mut state: MutexGuard<'_, State>, number: usize) {
     let Some(line) = state.lines.get_mut(number) else { return };
     line.calls -= 1;
-    wake_leaders_if_due(state, number);
-}
-
-fn wake_leaders_if_due(mut state: MutexGuard<'_, State>, number: usize) {
-    let Some(line) = state.lines.get_mut(number) else { return };
     line.open.retain(|open| open.batch.len() > 0);
     if !line.open.is_empty() && !line.is_crowded() {
-        let leaders: Vec<Waker> = line.open.iter().filter_map(|open| open.batch.leader()).collect();
-        drop(state);
-        leaders.into_iter().for_each(Waker::wake);
+        for open in &line.open {
+            open.batch.wake();
+        }
     }
 }

@@ -1,17 +1,17 @@
-//! Lets the calls of a batch run its request, without a thread or task of its own.
+//! The calls of a batch, and the task that runs its request.
 //!
-//! The request is a future that belongs to the batch, and has the latest deadline of its calls. One of them, the *leader*,
-//! polls it. When the leader gives up, or its thread is stuck, another call goes on with the same future.
+//! The request has the latest deadline of its calls. Each of them can leave while it goes on, and it ends with the last.
 
-use std::pin::Pin;
+use std::pin::pin;
 use std::sync::{Arc, OnceLock};
 use std::task::{self, Poll, Waker};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use bytes::Bytes;
+use tokio::sync::Notify;
 
 use super::load::Load;
-use super::queue::{Batches, Candidate, Runners};
+use super::queue::{Batches, Candidate};
 use super::transaction;
 use crate::cluster::batch_progress::BatchProgress;
 use crate::cluster::caller::Caller;
@@ -20,19 +20,15 @@ use crate::common::error::{Error, Outcome};
 use crate::common::mutex::Mutex;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
-use crate::ffi::thread::Blocked;
-use crate::rt::clock::Sleep;
-use crate::rt::completion::Guard;
+use crate::ffi::panics;
+use crate::rt;
+use crate::rt::clock;
 use crate::rt::context::Context;
-use crate::rt::future::BoxFuture;
-use crate::rt::{clock, lane};
+use crate::rt::future::{BoxFuture, first};
 use crate::types::kv::range::Namespace;
 use crate::v3::Api;
 use crate::v3::kv::{BatchAnswer, Footprint, KeyCall, KvRequest};
 use crate::v3::server_limits::Room;
-
-/// A thread replaces a leader that has not run for this long.
-const TAKEOVER_INTERVAL: Duration = Duration::from_millis(50);
 
 pub enum Ending {
     Answered(BatchAnswer),
@@ -45,17 +41,16 @@ pub enum Ending {
 pub struct Batch {
     pub line: usize,
     kind: KeyCall,
-    runners: Runners,
     has_namespace: bool,
     state: Mutex<State>,
-    /// Locked while it is made or polled, so that it cannot be sent under a call that leaves. Nobody waits for this lock.
+    /// The task polls it here, so that a call which leaves can take it back at once.
     request: Mutex<Option<BoxFuture<'static, Ending>>>,
     /// The position of each seat's operation in the request, from the moment that it is made.
     parts: OnceLock<Vec<Option<usize>>>,
     ending: OnceLock<Ending>,
     progress: Arc<BatchProgress>,
-    /// The futures of its calls share this until their results are taken.
-    until_taken: OnceLock<Option<Guard>>,
+    /// Wakes the task.
+    changed: Notify,
 }
 
 #[derive(Default)]
@@ -65,8 +60,6 @@ struct State {
     occupied: usize,
     /// Includes the calls that have left.
     load: Load,
-    /// Its seat, and when it last ran.
-    leader: Option<(usize, Instant)>,
     /// Whether the request has a write whose call has returned.
     has_orphan: bool,
 }
@@ -98,41 +91,38 @@ struct Contents {
 }
 
 /// A call's place in a batch. Dropping it leaves the batch.
-pub struct Seat<'a> {
-    batches: &'a Arc<Batches>,
-    api: &'a Api,
+pub struct Seat {
     batch: Arc<Batch>,
     number: usize,
     has_left: bool,
-    departure: Option<Sleep>,
 }
 
 impl Batch {
-    pub fn new(call: &Candidate<'_>, line: usize) -> Arc<Batch> {
-        let (state, request, parts, ending) = Default::default();
-        let progress = Arc::new(BatchProgress::new(call.kind.is_write()));
-        Arc::new(Batch {
+    /// Makes an empty batch for calls like this one, and starts its task.
+    pub fn start(batches: &Arc<Batches>, api: &Api, call: &Candidate<'_>, line: usize) -> Arc<Batch> {
+        let batch = Arc::new(Batch {
             line,
             kind: call.kind,
-            runners: call.runners,
             has_namespace: call.request.has_namespace,
-            state,
-            request,
-            parts,
-            ending,
-            progress,
-            until_taken: OnceLock::new(),
-        })
+            state: Mutex::default(),
+            request: Mutex::default(),
+            parts: OnceLock::new(),
+            ending: OnceLock::new(),
+            progress: Arc::new(BatchProgress::new(call.kind.is_write())),
+            changed: Notify::new(),
+        });
+        let ended = batch.clone();
+        rt::spawn(panics::then(batch.clone().run(batches.clone(), api.clone()), move |result| {
+            if let Err(panic) = result {
+                let outcome = if ended.kind.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
+                ended.end(Ending::Failed(panic.with_outcome(outcome)));
+            }
+        }));
+        batch
     }
 
     /// Also returns the load of the batch. Returns None if the call does not fit, or conflicts with another.
-    pub fn join<'a>(
-        self: &Arc<Batch>,
-        batches: &'a Arc<Batches>,
-        api: &'a Api,
-        call: &Candidate<'_>,
-        room: &Room,
-    ) -> Option<(Seat<'a>, Load)> {
+    pub fn join(self: &Arc<Batch>, call: &Candidate<'_>, room: &Room) -> Option<(Seat, Load)> {
         let (claim, load) = (Claim::of(call), call.load());
         let mut state = self.state.lock();
         let has_conflict =
@@ -144,24 +134,50 @@ impl Batch {
         state.occupied += 1;
         state.load = state.load.with(load);
         state.seats.push(Some(Occupant { message, claim, context, deadline: call.deadline, waker: None }));
-        Some((Seat { batches, api, batch: self.clone(), number, has_left: false, departure: None }, state.load))
+        Some((Seat { batch: self.clone(), number, has_left: false }, state.load))
     }
 
     pub fn len(&self) -> usize {
         self.state.lock().occupied
     }
 
-    /// Wakes the call that has to look at the batch next.
-    pub fn leader(&self) -> Option<Waker> {
-        self.state.lock().leader_waker()
+    /// Has the task look whether it is time to leave.
+    pub fn wake(&self) {
+        self.changed.notify_one();
+    }
+
+    async fn run(self: Arc<Batch>, batches: Arc<Batches>, api: Api) {
+        while let Err(leaves_by) = batches.close_if_due(&self, clock::now()) {
+            first(pin!(self.changed.notified()), pin!(clock::sleep_until(leaves_by))).await;
+        }
+        *self.request.lock() = Some(self.make_request(&batches, &api, clock::now()));
+        let abandoned = async {
+            while self.ending.get().is_none() {
+                self.changed.notified().await;
+            }
+        };
+        first(pin!(abandoned), pin!(std::future::poll_fn(|context| self.poll_request(context)))).await;
+    }
+
+    fn poll_request(&self, context: &mut task::Context<'_>) -> Poll<()> {
+        let has_orphan = self.state.lock().has_orphan;
+        if has_orphan && self.withdraw() {
+            return Poll::Ready(());
+        }
+        let mut request = self.request.lock();
+        let Some(running) = request.as_mut() else { return Poll::Ready(()) };
+        running.as_mut().poll(context).map(|ending| {
+            *request = None;
+            self.end(ending);
+        })
     }
 
     /// Makes the request from the calls that are still there.
-    fn start(&self, batches: &Arc<Batches>, api: &Api, now: Instant) -> BoxFuture<'static, Ending> {
+    fn make_request(&self, batches: &Arc<Batches>, api: &Api, now: Instant) -> BoxFuture<'static, Ending> {
         let state = self.state.lock();
         let (mut messages, mut deadline, mut nested_put) = (Vec::with_capacity(state.occupied), Some(now), None);
         let parts = state.seats.iter().map(|seat| {
-            // Its thread may not have noticed the end yet.
+            // Its call may not have noticed the end yet.
             let occupant = seat.as_ref().filter(|occupant| occupant.is_waiting(now))?;
             deadline = deadline.zip(occupant.deadline).map(|(latest, own)| latest.max(own));
             if let (None, Claim::Transaction(footprint)) = (&nested_put, &occupant.claim) {
@@ -184,20 +200,28 @@ impl Batch {
     }
 
     /// Takes back a request that no server can have got, so that a write is not sent after its call has returned.
-    fn withdraw(&self, request: &mut Option<BoxFuture<'static, Ending>>) -> bool {
-        let is_withdrawn = request.take_if(|_| self.progress.outcome() == Outcome::NotApplied).is_some();
-        if is_withdrawn {
-            self.end(Ending::Dissolved);
+    fn withdraw(&self) -> bool {
+        let is_unsent = self.progress.outcome() == Outcome::NotApplied;
+        if is_unsent {
+            self.abandon();
         }
-        is_withdrawn
+        is_unsent
+    }
+
+    fn abandon(&self) {
+        let request = self.request.lock().take();
+        drop(request);
+        self.end(Ending::Dissolved);
+        self.wake();
     }
 
     fn end(&self, ending: Ending) {
         _ = self.ending.set(ending);
-        let mut state = self.state.lock();
-        let wakers = state.seats.iter_mut().flatten().filter_map(|occupant| occupant.waker.take()).collect();
-        drop(state);
-        lane::wake_together(wakers);
+        for occupant in self.state.lock().seats.iter_mut().flatten() {
+            if let Some(waker) = occupant.waker.take() {
+                waker.wake();
+            }
+        }
     }
 }
 
@@ -239,16 +263,6 @@ async fn send(batches: Arc<Batches>, api: Api, line: usize, contents: Contents) 
     Ending::Dissolved
 }
 
-impl State {
-    fn leader_waker(&self) -> Option<Waker> {
-        let occupant = match self.leader {
-            Some((number, _)) => self.seats.get(number)?.as_ref(),
-            None => self.seats.iter().flatten().next(),
-        };
-        occupant?.waker.clone()
-    }
-}
-
 impl Claim {
     fn of(call: &Candidate<'_>) -> Claim {
         match &call.footprint {
@@ -275,74 +289,16 @@ impl Occupant {
     }
 }
 
-impl Seat<'_> {
-    /// Makes this call the leader at its next poll.
-    pub fn take_lead(&self) {
-        self.batch.state.lock().leader = None;
-    }
-
+impl Seat {
     /// Is ready when the batch has ended.
     pub fn poll(&mut self, context: &mut task::Context<'_>) -> Poll<()> {
-        if self.batch.ending.get().is_none() {
-            let now = clock::now();
-            if self.should_lead(context.waker(), now) {
-                self.lead(context, now);
-            }
-            if self.batch.runners == Runners::Threads {
-                // On a lane, one poll sets the timer for the next wait.
-                _ = Pin::new(&mut clock::sleep_until(now + TAKEOVER_INTERVAL)).poll(context);
-            }
+        if self.batch.ending.get().is_some() {
+            return Poll::Ready(());
         }
-        if self.batch.ending.get().is_some() { Poll::Ready(()) } else { Poll::Pending }
-    }
-
-    fn should_lead(&self, waker: &Waker, now: Instant) -> bool {
-        let mut state = self.batch.state.lock();
-        if let Some(Some(occupant)) = state.seats.get_mut(self.number) {
-            occupant.waker.get_or_insert_with(|| waker.clone()).clone_from(waker);
+        if let Some(Some(occupant)) = self.batch.state.lock().seats.get_mut(self.number) {
+            occupant.waker = Some(context.waker().clone());
         }
-        state.leader.is_none_or(|(leader, ran_at)| leader == self.number || now >= ran_at + TAKEOVER_INTERVAL)
-    }
-
-    fn lead(&mut self, context: &mut task::Context<'_>, now: Instant) {
-        let batch = &self.batch;
-        let Some(mut request) = batch.request.try_lock() else { return };
-        let mut state = batch.state.lock();
-        state.leader = Some((self.number, now));
-        let has_orphan = state.has_orphan;
-        drop(state);
-        if has_orphan && batch.withdraw(&mut request) {
-            return;
-        }
-        if batch.parts.get().is_none() {
-            if let Err(at) = self.batches.close_if_due(batch, now) {
-                let departure = self.departure.take().filter(|timer| timer.at() == at);
-                let timer = self.departure.insert(departure.unwrap_or_else(|| clock::sleep_until(at)));
-                drop(request);
-                // A call that has closed the batch meanwhile has found the request locked.
-                if Pin::new(timer).poll(context).is_ready() || batch.state.lock().leader.is_none() {
-                    context.waker().wake_by_ref();
-                }
-                return;
-            }
-            *request = Some(batch.start(self.batches, self.api, now));
-        }
-        // A signal handler can take any time, and nobody could go on with the request meanwhile.
-        let _signals = (batch.runners == Runners::Threads).then(Blocked::asynchronous);
-        let ending = match request.take() {
-            Some(mut running) => match running.as_mut().poll(context) {
-                Poll::Ready(ending) => ending,
-                Poll::Pending => {
-                    *request = Some(running);
-                    return drop(request);
-                }
-            },
-            None => Ending::Failed(
-                Error::new(Status::Panic, "the library has panicked in a call that shared its request with this one")
-                    .with_outcome(if batch.kind.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied }),
-            ),
-        };
-        batch.end(ending);
+        Poll::Pending
     }
 
     /// Gives up the seat. Returns whether the request that goes on has this call's operation, or None if the batch has ended.
@@ -354,18 +310,18 @@ impl Seat<'_> {
         let mut state = batch.state.lock();
         let occupant = state.seats.get_mut(self.number).and_then(Option::take);
         state.occupied -= 1;
-        state.leader.take_if(|(leader, _)| *leader == self.number);
+        let is_last = state.occupied == 0;
         let is_orphan = self.part().is_some() && batch.kind.is_write();
         state.has_orphan |= is_orphan;
         drop((state, occupant));
-        let is_withdrawn =
-            is_orphan && batch.request.try_lock().is_some_and(|mut request| batch.withdraw(&mut request));
+        let is_withdrawn = is_orphan && batch.withdraw();
         let is_in_request = self.part().is_some() && !is_withdrawn;
         if is_in_request {
             reach(Branch::CallLeavesItsBatch);
         }
-        // The leader may be gone, or may have found the request locked.
-        batch.leader().into_iter().for_each(Waker::wake);
+        if is_last && batch.parts.get().is_some() {
+            batch.abandon();
+        }
         Some(is_in_request)
     }
 
@@ -378,17 +334,12 @@ impl Seat<'_> {
         Some((self.batch.ending.get()?, self.part()))
     }
 
-    /// See `Batches::count_until_taken`.
-    pub fn until_taken(&self) -> Option<Guard> {
-        self.batch.until_taken.get_or_init(|| self.batches.count_until_taken(self.batch.line)).clone()
-    }
-
     pub fn progress(&self) -> &BatchProgress {
         &self.batch.progress
     }
 }
 
-impl Drop for Seat<'_> {
+impl Drop for Seat {
     fn drop(&mut self) {
         self.leave();
     }

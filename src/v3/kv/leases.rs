@@ -72,7 +72,7 @@ pub async fn run_with_leases(api: &Api, request: &KvRequest) -> Result<Box<KvRes
             on_finish.cancel();
         }));
         let deadline = api.caller.deadline(clock::now());
-        let left = deadline.map_or(LAST_WAIT, |deadline| deadline.saturating_duration_since(clock::read()));
+        let left = deadline.map_or(LAST_WAIT, |deadline| deadline.saturating_duration_since(clock::now()));
         let _ = clock::timeout(LAST_WAIT.min(left), finished.cancelled()).await;
     }
     result

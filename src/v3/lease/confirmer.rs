@@ -89,7 +89,7 @@ impl Confirmer {
 
     fn is_overdue(&mut self, patience: Option<Duration>, context: &mut Context<'_>) -> bool {
         let Some(patience) = patience else { return false };
-        let timer = || clock::sleep_until(clock::read() + patience.min(MAX_PATIENCE));
+        let timer = || clock::sleep_until(clock::now() + patience.min(MAX_PATIENCE));
         Pin::new(self.next_query.get_or_insert_with(timer)).poll(context).is_ready()
     }
 

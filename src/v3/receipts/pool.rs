@@ -143,7 +143,7 @@ impl Receipts {
         loop {
             let grant_ended = pin!(self.grant_ended.notified());
             let overdue_at = {
-                let (mut state, now) = (self.state.lock(), clock::read());
+                let (mut state, now) = (self.state.lock(), clock::now());
                 match (state.current_lease(), state.grant_overdue_at) {
                     (Some(lease), _) => return SharedLease::Granted(lease),
                     (None, Some(overdue_at)) if now < overdue_at => overdue_at,

@@ -101,7 +101,7 @@ async fn fetch(
     transfer: &mut Transfer,
 ) -> Result<Option<KvResponse>> {
     loop {
-        let started = clock::read();
+        let started = clock::now();
         let left = api.caller.deadline(started).map(|deadline| deadline.saturating_duration_since(started));
         cursor.sizer.plan(reader.time_for_page(left));
         if cursor.should_stream() {

@@ -18,7 +18,7 @@ use crate::net::grpc::call::Next;
 use crate::net::grpc::channel::Sharing;
 use crate::net::grpc::request::GrpcRequest;
 use crate::net::progress::Progress;
-use crate::rt::{clock, lane};
+use crate::rt::clock;
 use crate::types::kv::KvCall;
 use crate::types::kv::operation::{Action, Operation};
 use crate::types::kv::options::Query;
@@ -42,8 +42,6 @@ pub enum Streaming {
 
 pub struct RangeStream {
     grpc: Stream,
-    /// A socket serves either the lanes or the background thread.
-    is_of_lanes: bool,
     responder: Responder,
 }
 
@@ -71,9 +69,6 @@ pub async fn next(api: &Api, cursor: &mut Cursor, time: Option<Duration>) -> Res
 }
 
 async fn open(api: &Api, cursor: &Cursor) -> Option<Box<RangeStream>> {
-    // On Windows, a socket is tied to the lane that has opened it.
-    let is_of_lanes =
-        Some(lane::shares_sockets()).filter(|is_of_lanes| *is_of_lanes || api.caller.pool.is_background())?;
     let (api, endpoints) = (&api.with_caller(api.caller.unbounded()), api.cluster().ring.current());
     let endpoint = &endpoints.pick(&[])?;
     let (credentials, budget, progress) =
@@ -81,7 +76,7 @@ async fn open(api: &Api, cursor: &Cursor) -> Option<Box<RangeStream>> {
     let attempt = EndpointAttempt { api, endpoint, credentials: credentials.as_ref(), budget, progress };
     let max_response = api.config().max_body;
     let purpose = Purpose { method: method::RANGE_STREAM, needs_leader: false, max_response, phase: "during a scan" };
-    // Nobody reads the stream between calls, which would hold up others on a shared connection.
+    // Its chunks would hold up others on a shared connection.
     let mut grpc =
         Stream::open(&attempt, purpose).await.ok().filter(|grpc| grpc.channel().sharing() == Sharing::OneTask)?;
 
@@ -95,16 +90,14 @@ async fn open(api: &Api, cursor: &Cursor) -> Option<Box<RangeStream>> {
     let counted = grpc.ask(GrpcRequest::read(method::RANGE, count, token), max_response).await.ok()?.ok()?;
     let responder = decode(api, counted).filter(|count| count.responder.cluster_id == cursor.cluster_id)?.responder;
 
-    grpc.send_encoded(encode(Operation { action: get.action, range: cursor.rest().0, value: b"" })?);
-    grpc.end_requests();
-    Some(Box::new(RangeStream { grpc, is_of_lanes, responder }))
+    grpc.send_only(encode(Operation { action: get.action, range: cursor.rest().0, value: b"" })?);
+    Some(Box::new(RangeStream { grpc, responder }))
 }
 
 impl RangeStream {
     async fn read(&mut self, api: &Api, cursor: &Cursor) -> Option<KvResponse> {
-        let can_use_socket = if self.is_of_lanes { lane::shares_sockets() } else { api.caller.pool.is_background() };
         let is_endpoint = api.caller.cluster.has_endpoint(self.grpc.endpoint().origin());
-        if !can_use_socket || !is_endpoint || self.grpc.has_former_user() {
+        if !is_endpoint || self.grpc.has_former_user() {
             return None;
         }
         let Next::Message(message) = self.grpc.next().await.ok()? else { return None };

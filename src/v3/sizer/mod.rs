@@ -19,7 +19,7 @@ use crate::common::key_value::Entry;
 use crate::common::memory;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
-use crate::net::grpc::stream::SHARED_WINDOW;
+use crate::net::grpc::channel::SHARED_WINDOW;
 
 /// The most keys to ask for while their size is unknown: 48 MiB if all have etcd's largest value.
 const FIRST_KEYS: u64 = 32;

@@ -81,7 +81,7 @@ async fn until_too_slow(progress: &Progress, oversize: u64, deadline: Option<Ins
     let mut began = None;
     loop {
         clock::sleep(INTERVAL).await;
-        let (now, received, size) = (clock::read(), progress.received(), progress.announced());
+        let (now, received, size) = (clock::now(), progress.received(), progress.announced());
         if size <= oversize {
             began = None;
             continue;

@@ -55,7 +55,7 @@ struct Check {
 
 impl Checks {
     pub fn new(silent_streams: u32) -> Checks {
-        let (proved_at, trusted_for) = (clock::read(), STABLE_AFTER);
+        let (proved_at, trusted_for) = (clock::now(), STABLE_AFTER);
         Checks { idle_timeout: None, proved_at, trusted_for, running: None, has_passed: false, silent_streams }
     }
 
@@ -89,7 +89,7 @@ impl Checks {
 
     /// Records a quorum read that has succeeded, also one that was sent for another purpose.
     pub fn on_quorum(&mut self) {
-        (self.proved_at, self.trusted_for, self.running) = (clock::read(), self.trusted_for.saturating_mul(2), None);
+        (self.proved_at, self.trusted_for, self.running) = (clock::now(), self.trusted_for.saturating_mul(2), None);
         self.has_passed = true;
     }
 
@@ -144,7 +144,7 @@ impl Checks {
     }
 
     pub fn on_timer(&mut self, api: &Api, stream: &mut Stream) -> Result<(), StreamEnd> {
-        let now = clock::read();
+        let now = clock::now();
         if self.running.is_some() {
             return self.extend_or_fail(now, stream);
         }

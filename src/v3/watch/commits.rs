@@ -25,7 +25,7 @@ pub struct Moment {
 impl Moment {
     pub fn now() -> Moment {
         static COUNT: AtomicU64 = AtomicU64::new(0);
-        Moment { number: COUNT.fetch_add(1, Ordering::AcqRel), instant: clock::read(), uptime: clock::uptime() }
+        Moment { number: COUNT.fetch_add(1, Ordering::AcqRel), instant: clock::now(), uptime: clock::uptime() }
     }
 
     pub fn age(self) -> Duration {

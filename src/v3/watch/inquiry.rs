@@ -43,7 +43,7 @@ impl Inquiry {
     pub fn request(&mut self, stream: &mut Stream) -> Result<(), ConnectionError> {
         let pause = FIRST_PAUSE * (1 << self.requests) + 2 * stream.open.grpc.channel().round_trip();
         self.requests += 1;
-        self.repeat_at = (self.requests < MAX_REQUESTS).then(|| clock::read() + pause);
+        self.repeat_at = (self.requests < MAX_REQUESTS).then(|| clock::now() + pause);
         stream.request_progress()
     }
 }

@@ -112,7 +112,7 @@ impl Keeper {
                 self.has_ended = self.api.state.watches.try_stop_keeper();
                 if self.has_ended {
                     let reconnects =
-                        ReconnectState { left_at: Some(clock::read()), ..std::mem::take(&mut self.reconnects) };
+                        ReconnectState { left_at: Some(clock::now()), ..std::mem::take(&mut self.reconnects) };
                     self.api.state.watches.replace_reconnect_state(Some(reconnects));
                     return;
                 }
@@ -321,7 +321,7 @@ impl StreamAttempt<'_> {
 
     /// Completes after the time limit, and returns it. A watcher added meanwhile may shorten it.
     async fn response_timer(&self) -> Duration {
-        let started = clock::read();
+        let started = clock::now();
         loop {
             let time_limit = self.time_limit();
             let left = time_limit.saturating_sub(clock::since(clock::wait_start(started)));

@@ -126,7 +126,7 @@ impl KvWatch {
             wants_fragments: false,
             oversized: 0,
             pauses: pauses::BACKGROUND,
-            register_at: clock::read(),
+            register_at: clock::now(),
             final_error: None,
             details: Details::default(),
         })
@@ -145,7 +145,7 @@ impl KvWatch {
         }
         let former = std::mem::replace(&mut self.history.range, range);
         self.former_range.get_or_insert(former);
-        (self.settings.after_revision, self.register_at) = (position, clock::read());
+        (self.settings.after_revision, self.register_at) = (position, clock::now());
     }
 
     /// Lets a watch that has lost its history go on after a state that the caller has read.
@@ -260,10 +260,10 @@ impl KvWatch {
     /// Reads the state if that is due, and otherwise registers a subscription.
     async fn begin(&mut self) -> Result<Option<Update>> {
         faults::here(faults::Site::Follower, &self.history.range.key);
-        if self.register_at > clock::read() {
+        if self.register_at > clock::now() {
             clock::sleep_until(self.register_at).await;
         }
-        self.register_at = clock::read();
+        self.register_at = clock::now();
         if self.is_before_start() {
             (self.settings.after_revision, self.continuity) = (0, Continuity::new());
         } else if self.reads_state() && self.position() == 0 {
@@ -499,7 +499,7 @@ impl KvWatch {
         self.release();
         self.continuity.was_interrupted = true;
         let pause = self.pauses.next_pause();
-        self.register_at = clock::read() + if is_short { pause.min(MAX_OUTAGE_PAUSE) } else { pause };
+        self.register_at = clock::now() + if is_short { pause.min(MAX_OUTAGE_PAUSE) } else { pause };
     }
 
     fn release(&mut self) {

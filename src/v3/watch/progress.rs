@@ -78,7 +78,7 @@ impl Reporting {
             reports: Reports::Changes,
             freshness_interval: max_mirror_age.saturating_sub(REVIEW_AFTER + TIME_FOR_OWN_READS),
             round_trip: Duration::ZERO,
-            opened_at: clock::read(),
+            opened_at: clock::now(),
             began_at: None,
             quorum_read: None,
             reads_watched_key: false,
@@ -120,7 +120,7 @@ impl Reporting {
         stream: &mut Stream,
         default_interval: Duration,
     ) -> Result<(), ConnectionError> {
-        let now = clock::read();
+        let now = clock::now();
         if now >= self.next_round(default_interval) {
             return self.begin_round(api, stream);
         }

@@ -31,7 +31,7 @@ use crate::net::grpc::call::Next;
 use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::message::HEAD_LEN;
 use crate::net::grpc::status::Refusal;
-use crate::net::grpc::stream::MAX_SMALL_REQUEST;
+use crate::net::grpc::upload::MAX_SMALL_REQUEST;
 use crate::rt::clock;
 use crate::types::kv::options::Reports;
 use crate::v3::wire::decode;
@@ -104,7 +104,7 @@ pub enum Heard {
 impl Stream {
     pub fn new(open: OpenStream, endpoint: Arc<Endpoint>, may_log_in_again: bool) -> Stream {
         let (registered, unanswered) = (BTreeMap::new(), Unanswered::new(open.uses_requested_ids, open.refuses_ids));
-        let now = clock::read();
+        let now = clock::now();
         Stream {
             heeds_go_away: !open.grpc.channel().is_going_away(),
             is_between_fragments: false,
@@ -177,7 +177,7 @@ impl Stream {
                 Create::Probe if is_etcd => requests::empty_probe(id, self.open.key.clone()),
                 Create::Probe => requests::probe(id, self.open.key.clone()),
             };
-            self.waiting_since.get_or_insert_with(clock::read);
+            self.waiting_since.get_or_insert_with(clock::now);
             self.open.send(&request)?;
         }
         Ok(())
@@ -187,9 +187,9 @@ impl Stream {
     pub fn send_probe(&mut self) -> Result<(), ConnectionError> {
         if self.unanswered.is_empty() {
             self.unanswered.add(Create::Probe);
-            self.probed_at = clock::read();
+            self.probed_at = clock::now();
         }
-        self.waiting_since.get_or_insert_with(clock::read);
+        self.waiting_since.get_or_insert_with(clock::now);
         self.send_pending()
     }
 
@@ -215,7 +215,7 @@ impl Stream {
     }
 
     pub fn restart_wait(&mut self) {
-        self.probed_at = clock::read();
+        self.probed_at = clock::now();
         self.waiting_since = self.waiting_since.and(Some(self.probed_at));
     }
 
@@ -267,7 +267,7 @@ impl Stream {
         if !self.may_request_progress() {
             return Ok(());
         }
-        self.last_round_at = clock::read();
+        self.last_round_at = clock::now();
         if self.rounds.is_unanswered() && self.can_advance() {
             let ahead = self.registered.values().filter(|subscription| subscription.begin_restart(self.store_revision));
             ahead.for_each(|subscription| self.unanswered.add(Create::Restart(subscription.clone())));
@@ -416,7 +416,7 @@ impl Stream {
 
     /// Decodes a response and routes it to its subscription.
     pub fn dispatch(&mut self, message: Bytes, config: &Config) -> Result<Heard, ConnectionError> {
-        self.last_message_at = clock::read();
+        self.last_message_at = clock::now();
         if let Some(envelope) = Envelope::of_events(&message) {
             self.store_revision = self.store_revision.max(index(envelope.revision));
             self.is_between_fragments = envelope.is_fragment;

@@ -154,7 +154,7 @@ impl<'a> StreamLoop<'a> {
         }
         self.unneeded_since = match self.stream.has_watchers() {
             true => None,
-            false => self.unneeded_since.or_else(|| Some(clock::read())),
+            false => self.unneeded_since.or_else(|| Some(clock::now())),
         };
         Ok(())
     }
@@ -240,7 +240,7 @@ impl<'a> StreamLoop<'a> {
     fn next_timer(&self) -> Instant {
         let linger_end = self.unneeded_since.map(|since| since + LINGER);
         let timers = [self.next_check(), self.next_report(), self.inquiry.next_request(self.stream), linger_end];
-        timers.into_iter().flatten().min().unwrap_or_else(clock::read)
+        timers.into_iter().flatten().min().unwrap_or_else(clock::now)
     }
 
     fn next_check(&self) -> Option<Instant> {
@@ -255,7 +255,7 @@ impl<'a> StreamLoop<'a> {
     }
 
     fn on_timer(&mut self) -> Result<(), StreamEnd> {
-        let now = clock::read();
+        let now = clock::now();
         if self.unneeded_since.is_some_and(|since| now >= since + LINGER) {
             return Err(StreamEnd::Unneeded);
         }

@@ -1,6 +1,6 @@
 //! A call that gives up returns without the server's help, and the other calls get their answers.
 //!
-//! The first call on a connection reads for the others, which sleep. Each test ends one of either kind.
+//! The first call begins on its own thread, and the others on that of the client. Each test ends one of either kind.
 
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Context, KvPut};

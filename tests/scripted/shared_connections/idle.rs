@@ -58,15 +58,15 @@ fn the_background_thread_answers_pings_on_idle_connections_and_closes_them_at_a_
     for round in 1..=2 {
         call_both_ways();
         server.say_to_idle(&Frame::new(PING, 0, 0, [0; 8]));
-        wait_until("both connections have answered", || server.pongs() == 2 * round);
+        wait_until("the connection has answered", || server.pongs() == round);
     }
-    assert_eq!(server.connections(), 2);
+    assert_eq!(server.connections(), 1);
 
     let last_stream_and_no_error = [0x7f, 0xff, 0xff, 0xff, 0, 0, 0, 0];
     server.say_to_idle(&Frame::new(GOAWAY, 0, 0, last_stream_and_no_error));
-    server.wait_for_ended(2);
+    server.wait_for_ended(1);
     call_both_ways();
-    assert_eq!((server.connections(), server.pings()), (4, 0));
+    assert_eq!((server.connections(), server.pings()), (2, 0));
 }
 
 mod long {

@@ -1,7 +1,7 @@
 //! A large message on a slow link does not hold up small calls. Here the link stops until the small calls are done.
 
 use etcd_client::testing::messages::{KeyValue, RangeResponse, ResponseHeader};
-use etcd_test_support::scripted_grpc::frame::{Frame, PING, WINDOW_UPDATE};
+use etcd_test_support::scripted_grpc::frame::{Frame, PING, SETTINGS, WINDOW_UPDATE};
 use etcd_test_support::{Gate, GrpcCall, GrpcReply, ScriptedGrpc, wait_until};
 use prost::Message;
 
@@ -17,12 +17,9 @@ fn large_answer(call: &GrpcCall, link: &Gate) -> GrpcReply {
     let frames = GrpcReply::message(&response.encode_to_vec()).frames(call.stream);
     let (start, rest) = frames.split_at(11);
     // After whole frames, the server keeps reading while it waits.
-    let start = start.iter().map(|bytes| Frame::read(&mut &bytes[..]).expect("a frame"));
-    start
-        .fold(GrpcReply::silence(), GrpcReply::frame)
-        .frame(Frame::new(PING, 0, 0, [0; 8]))
-        .wait(link)
-        .bytes(rest.concat())
+    let add = |reply: GrpcReply, bytes: &Vec<u8>| reply.frame(Frame::read(&mut &bytes[..]).expect("a frame"));
+    let waiting = start.iter().fold(GrpcReply::silence(), add).frame(Frame::new(PING, 0, 0, [0; 8])).wait(link);
+    rest.iter().fold(waiting, add)
 }
 
 #[test]
@@ -51,7 +48,7 @@ fn flow_control_limits_how_much_of_a_large_answer_precedes_a_waiting_call() {
             _ if mentions(call, "small") => after(&slow, answer(call)),
             _ => answer(call),
         });
-        let (client, mut updates) = (connected(&server), Vec::new());
+        let (client, mut updates, mut settings) = (connected(&server), Vec::new(), Vec::new());
         let get = |number: usize| {
             server.wait_for_calls(1 + number);
             client.kv().get(["small", "large"][number]).expect("an answer");
@@ -59,12 +56,15 @@ fn flow_control_limits_how_much_of_a_large_answer_precedes_a_waiting_call() {
         on_threads(2, get, || {
             wait_until("the client has read the start", || server.pongs() == 1);
             updates = server.frames(WINDOW_UPDATE);
+            settings = server.frames(SETTINGS);
             link.open();
         });
         let increment = |update: &Frame| u32::from_be_bytes(update.payload[..].try_into().expect("four bytes"));
         let granted: u32 = updates.iter().filter(|update| update.stream != 0).map(increment).sum();
         let is_shared = server.connections() == 1;
         assert!(!is_shared || granted <= 160 << 10, "the window grew by {granted} bytes");
+        let changes = settings.iter().filter(|frame| !frame.payload.is_empty()).count();
+        assert!(!is_shared || changes == 1, "the window of all streams was changed");
         is_shared
     });
 }

@@ -32,10 +32,10 @@ fn client_of(server: &ScriptedGrpc) -> Client {
 }
 
 #[test]
-fn sixty_four_threads_use_one_connection() {
+fn a_hundred_threads_use_one_connection() {
     assert_connections(1, |server, gate| {
         let client = client_of(server);
-        get_together(64, server, gate, |key| assert_get(&client, key));
+        get_together(100, server, gate, |key| assert_get(&client, key));
     });
 }
 
@@ -60,17 +60,6 @@ fn the_keys_api_shares_the_connection_with_native_calls() {
 }
 
 // The background thread carries out the calls that find no lane.
-#[test]
-fn more_blocking_threads_than_lanes_use_two_connections() {
-    if etcd_test_harness::skips_with_futures("the connections of blocking calls") {
-        return;
-    }
-    assert_connections(2, |server, gate| {
-        let client = client_of(server);
-        get_together(100, server, gate, |key| assert_get(&client, key));
-    });
-}
-
 #[test]
 fn native_futures_run_256_at_a_time_on_one_connection() {
     assert_connections(1, |server, gate| {

@@ -6,11 +6,7 @@ mod failures;
 mod idle;
 mod large_messages;
 mod many_calls;
-mod parallel;
-mod stopping;
 mod stream_limits;
-mod stuck_callers;
-mod wakeups;
 
 use std::sync::Barrier;
 use std::thread;
@@ -87,15 +83,6 @@ fn on_threads(count: usize, work: impl Fn(usize) + Sync, meanwhile: impl FnOnce(
         }
         meanwhile();
     });
-}
-
-/// Ends what other threads do, also after a panic.
-struct OnDrop<F: Fn()>(F);
-
-impl<F: Fn()> Drop for OnDrop<F> {
-    fn drop(&mut self) {
-        self.0();
-    }
 }
 
 /// Fails unless `work` ends well before the client's own timers would try another connection.

@@ -1,35 +1,47 @@
-//! A connection that calls share, without a thread of its own.
+//! An HTTP/2 connection that calls share. h2 speaks the protocol. This folder adds what h2 does not know: whether the
+//! connection is fit for another call, whether its server is still there, and which bytes have left.
 //!
-//! A call queues its request. One waiting call is the *reader*: it waits for the socket, reads for all, and wakes the
-//! calls whose responses have arrived. When it leaves, another call becomes the reader. No call holds a lock or the
-//! socket while it waits, so any call can replace a reader whose thread is stuck. Between calls, `net/idle.rs`
-//! has the channel read.
+//! Main types: `Channel`, and `Availability` (whether a new call should use it).
 //!
-//! Main types: `Channel`, `Sharing` (who runs its calls), `Availability` (whether a new call should use it) and
-//! `Watchdog` (gives up a connection that owes a response and sends no byte, not even to a PING).
-//!
-//! Start reading at `Channel`, where calls come and go. `io.rs` decides which call reads and writes.
+//! Start reading at `Channel`, where calls come and go. `task.rs` drives h2, `wire.rs` is the socket below it, and
+//! `watchdog.rs` gives up a connection that owes a response and sends no byte, not even to a PING.
 
-mod io;
+mod task;
+mod watchdog;
+mod wire;
 
-use std::pin::Pin;
 use std::sync::Arc;
-use std::task::{Context, Poll, ready};
+use std::task::Waker;
 use std::time::{Duration, Instant};
 
-use self::io::BufferedSocket;
-use super::connection::Connection;
+use h2::SendStream;
+use h2::client::{ResponseFuture, SendRequest};
+use tokio_util::sync::{CancellationToken, WaitForCancellationFutureOwned};
+
+use self::task::Task;
+pub use self::watchdog::SILENCE_LIMIT;
+use self::wire::Wire;
 use super::error::ConnectionError;
-use super::request::Authority;
-use super::stream::Stream;
-use crate::common::mutex::{Mutex, MutexGuard};
+use super::request::{Authority, GrpcRequest};
+use super::upload::{MAX_SMALL_REQUEST, Message, Upload};
+use crate::common::mutex::Mutex;
 use crate::net::cluster_id::SharedClusterId;
-use crate::net::deadline::{MAX_WAIT, MIN_RETRY_TIME};
+use crate::net::deadline::MIN_RETRY_TIME;
 use crate::net::dns::addresses::Route;
+use crate::net::idle::has_expired;
 use crate::net::socket::{MAX_UNCHECKED_IDLE, Socket};
 use crate::net::transport::ByteCounts;
-use crate::rt::clock::Sleep;
-use crate::rt::{clock, lane};
+use crate::rt;
+use crate::rt::clock;
+
+/// The flow-control window of a response beside other calls: their responses wait for no more of it than this.
+pub const SHARED_WINDOW: u32 = 256 << 10;
+
+/// The least window of a response that has the connection to itself, large enough for a listing to arrive without pauses.
+const EXCLUSIVE_WINDOW: u32 = 4 << 20;
+
+/// The window of the connection, which never holds a stream back.
+const MAX_WINDOW: u32 = (1 << 31) - 1;
 
 /// New calls avoid a connection that has sent its waiting calls nothing for a round trip and this long. It is below
 /// `MIN_RETRY_TIME`, so that a second attempt does not use the connection that may have lost the first.
@@ -46,20 +58,12 @@ const MAX_FIRST_ROUND_TRIP: Duration = Duration::from_secs(1);
 /// One slow response raises the estimate of the round trip by this much, beyond doubling it.
 const ROUND_TRIP_STEP: Duration = Duration::from_millis(10);
 
-/// The socket never blocks, so a thread that holds it for this long has been stopped.
-const MAX_SOCKET_USE: Duration = Duration::from_millis(50);
-
-/// How many reads may look for the end of an idle connection behind its other input.
-const IDLE_CHECKS: u8 = 4;
-
-/// Who runs the calls of a channel.
+/// Who uses a channel.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Sharing {
-    /// The application's threads, any of which may be stuck.
-    Threads,
-    /// The tasks of one runtime.
-    Tasks,
-    /// One task, which need not wait for all of its calls at once.
+    /// Any call of the client.
+    Calls,
+    /// One task, which decides when to leave it.
     OneTask,
 }
 
@@ -73,10 +77,11 @@ pub enum Availability {
     Retired,
 }
 
+/// Dropping it closes the connection.
 pub struct Channel {
-    state: Mutex<State>,
-    sharing: Sharing,
-    byte_counts: Arc<ByteCounts>,
+    shared: Arc<Shared>,
+    sender: SendRequest<Message>,
+    authority: Authority,
     /// The cluster that the server has been checked against.
     pub cluster: SharedClusterId,
     /// Lets the first writes of a client share one question for that.
@@ -86,111 +91,127 @@ pub struct Channel {
     pub opened_at: Instant,
 }
 
+/// What a channel shares with its task.
+struct Shared {
+    state: Mutex<State>,
+    wire: Wire,
+    byte_counts: Arc<ByteCounts>,
+    sharing: Sharing,
+    /// Cancelled by a GOAWAY.
+    going_away: CancellationToken,
+}
+
 struct State {
-    connection: Connection,
-    /// None while a call reads or writes, and after the last call has left a retired connection.
-    socket: Option<Box<BufferedSocket>>,
-    /// When a call last took the socket.
+    /// The calls that have not left.
+    calls: usize,
+    /// How many of them have each flag of `Demands`.
+    large_calls: usize,
+    owed_calls: usize,
+    costly_calls: usize,
+    /// Those of the calls whose request is large.
+    uploads: Vec<Upload>,
+    /// How many calls have asked for a stream.
+    calls_begun: u64,
+    /// The number of the latest call whose response has begun.
+    latest_answered: Option<u64>,
+    /// The server's limit on calls, which is 0 until its settings have arrived.
+    max_streams: usize,
+    /// The window that responses should have.
+    window: u32,
+    /// When a call last came or left.
     used_at: Instant,
-    /// The stream whose call waits for the socket.
-    reader: Option<u32>,
     /// When bytes last arrived, or else when the connection was opened.
     heard_at: Instant,
     /// Since when the server has owed a response and sent nothing.
     silent_since: Option<Instant>,
-    /// While it is positive, the socket is checked for a close before anything is written.
-    checks_left: u8,
-    /// Whether a call was cancelled after the last write. The last call to leave then writes once more.
-    has_unsent_cancel: bool,
-    /// A moving average of the time from a request to its response.
-    response_time: Duration,
     /// Follows a quicker response at once, and slower ones step by step.
     round_trip: Duration,
-    watchdog: Watchdog,
+    /// How many bytes had arrived when a call last got its whole response. None before the first.
+    read_at_response: Option<u64>,
+    /// Whether it takes no new calls. Those that it has continue.
+    is_retired: bool,
+    /// What a GOAWAY has given as the server's reason, if that is an error.
+    complaint: Option<String>,
+    /// Why the connection has ended, if it has.
+    failure: Option<ConnectionError>,
+    task: Option<Waker>,
 }
 
-type Locked<'a> = MutexGuard<'a, State>;
+/// What a call asks of its connection.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct Demands {
+    /// Its request or its response is large enough to delay other calls.
+    pub is_large: bool,
+    /// The server owes it a response. A stream that stays open may only be waiting for an event.
+    pub is_owed: bool,
+    /// See `GrpcRequest::is_costly`.
+    pub is_costly: bool,
+}
 
-/// A stream that has left its channel.
-pub struct Removed {
-    pub stream: Box<Stream>,
-    /// Whether the server may have acted on the request, or may still do so.
-    pub may_be_processed: bool,
+/// The handles of a call's stream. Dropping them all cancels it, and makes h2 discard what it has not taken of the request.
+/// `send_reset` would still send that.
+pub(super) type Handles = (ResponseFuture, SendStream<Message>);
+
+/// How a call leaves.
+pub(super) enum Departure {
+    /// The server has ended it with a status. It has the time that a unary response took.
+    Answered(Option<Duration>),
+    /// Its owner has had what it wanted of a stream, or the server has given an answer that says nothing against the connection.
+    Finished,
+    Cancelled,
+    /// The fault may lie with this connection.
+    Broken,
 }
 
 impl Channel {
-    /// Starts HTTP/2 on a connection. Sends nothing yet.
-    pub fn new(socket: Socket, authority: Authority, sharing: Sharing) -> Arc<Channel> {
-        let (byte_counts, route) = (socket.byte_counts().clone(), socket.route().cloned());
-        let state = State {
-            connection: Connection::new(authority),
-            socket: Some(Box::new(BufferedSocket::new(socket))),
-            used_at: clock::now(),
-            reader: None,
-            heard_at: clock::now(),
-            silent_since: None,
-            checks_left: 0,
-            has_unsent_cancel: false,
-            response_time: Duration::ZERO,
-            round_trip: Duration::ZERO,
-            watchdog: Watchdog::default(),
-        };
-        Arc::new(Channel {
-            state: Mutex::new(state),
+    /// Starts HTTP/2 on a connection. It waits for the server's settings, because the kernel of a member that hangs still
+    /// accepts connections.
+    pub async fn open(socket: Socket, authority: Authority, sharing: Sharing) -> Result<Arc<Channel>, ConnectionError> {
+        let opened_at = clock::now();
+        let route = socket.route().cloned();
+        let shared = Arc::new(Shared {
+            state: Mutex::new(State::new(sharing, opened_at)),
+            byte_counts: socket.byte_counts().clone(),
+            wire: Wire::new(socket),
             sharing,
-            byte_counts,
+            going_away: CancellationToken::new(),
+        });
+        let (sender, task) = Task::shake_hands(shared.clone()).await?;
+        rt::spawn(task);
+        let mut state = shared.state.lock();
+        state.used_at = clock::now();
+        state.round_trip = clock::since(opened_at).min(MAX_FIRST_ROUND_TRIP);
+        drop(state);
+        Ok(Arc::new(Channel {
+            shared,
+            sender,
+            authority,
             cluster: SharedClusterId::default(),
             asking_for_cluster: Default::default(),
             route,
-            opened_at: clock::read(),
-        })
-    }
-
-    /// Waits for the server's settings, because the kernel of a member that hangs still accepts connections. Only the
-    /// owner of a new channel may call this.
-    pub async fn exchange_settings(&self) -> Result<(), ConnectionError> {
-        let started = clock::read();
-        std::future::poll_fn(|context| {
-            let State { connection, socket: Some(socket), .. } = &mut *self.lock() else { return Poll::Ready(Ok(())) };
-            // A server may allow no stream at first (RFC 9113, 6.5.2).
-            while !connection.has_settings() || connection.is_full() {
-                connection.write(&mut socket.outgoing, 0, started);
-                socket.send(context);
-                if !socket.receive(context)? {
-                    return Poll::Pending;
-                }
-                let length = connection.receive(&socket.incoming, started);
-                socket.consume(length);
-                connection.failure().cloned().map_or(Ok(()), Err)?;
-            }
-            Poll::Ready(Ok::<(), ConnectionError>(()))
-        })
-        .await?;
-        let now = clock::read();
-        let mut state = self.lock();
-        state.used_at = now;
-        state.heard_at = now;
-        state.round_trip = now.saturating_duration_since(started).min(MAX_FIRST_ROUND_TRIP);
-        Ok(())
+            opened_at,
+        }))
     }
 
     pub fn byte_counts(&self) -> &Arc<ByteCounts> {
-        &self.byte_counts
+        &self.shared.byte_counts
     }
 
     pub fn sharing(&self) -> Sharing {
-        self.sharing
+        self.shared.sharing
     }
 
     pub fn availability(&self, is_large_request: bool, now: Instant) -> Availability {
-        let state = self.lock();
-        let (counts, is_silent) = (state.connection.counts(), state.is_silent_for(MAX_SILENCE, now));
-        if state.connection.is_retired() || (counts.waiting == 0 && (is_silent || state.connection.is_full())) {
+        let state = self.shared.state.lock();
+        let is_silent = state.is_silent_for(MAX_SILENCE, now);
+        // Without a thread, the task cannot close it between calls.
+        let is_useless = is_silent || state.is_full() || has_expired(state.used_at, now);
+        if state.is_retired || (state.calls == 0 && is_useless) {
             Availability::Retired
-        } else if state.connection.is_full() || state.is_socket_stuck(now) {
+        } else if state.is_full() {
             Availability::Unavailable
-        } else if is_silent || counts.large > 0 || (is_large_request && counts.waiting > 0) {
-            Availability::Busy(counts.waiting)
+        } else if is_silent || state.large_calls > 0 || (is_large_request && state.calls > 0) {
+            Availability::Busy(state.calls)
         } else {
             Availability::Free
         }
@@ -198,183 +219,261 @@ impl Channel {
 
     /// Since when the server has owed a response, if its silence suggests a dead connection.
     pub fn suspect_since(&self, now: Instant) -> Option<Instant> {
-        let state = self.lock();
-        let limit = if state.connection.is_retired() { MAX_SILENCE_AT_CANCEL } else { MAX_SILENCE };
+        let state = self.shared.state.lock();
+        let limit = if state.is_retired { MAX_SILENCE_AT_CANCEL } else { MAX_SILENCE };
         state.silent_since.filter(|_| state.is_silent_for(limit, now))
     }
 
     /// When bytes last arrived. While they do, the connection is alive, however long a message is.
     pub fn heard_at(&self) -> Instant {
-        self.lock().heard_at
-    }
-
-    /// Grows while requests reach the server. TCP acknowledges them sooner, but HTTP/2 does so also through a relay.
-    pub fn uploaded(&self) -> u64 {
-        self.byte_counts.acknowledged().saturating_add(self.lock().connection.granted())
+        self.shared.state.lock().heard_at
     }
 
     /// Whether the server has sent a GOAWAY.
     pub fn is_going_away(&self) -> bool {
-        self.lock().connection.is_going_away()
+        self.shared.going_away.is_cancelled()
     }
 
-    /// Whether it has closed its socket for good.
-    pub fn is_closed(&self) -> bool {
-        let state = self.lock();
-        state.socket.is_none() && state.connection.is_retired()
+    /// Whether a GOAWAY has named an error.
+    pub fn has_complaint(&self) -> bool {
+        self.shared.state.lock().complaint.is_some()
+    }
+
+    /// Whether a call has had a response. Only such a connection can have gone stale.
+    pub fn has_answered(&self) -> bool {
+        self.shared.state.lock().read_at_response.is_some()
+    }
+
+    pub fn is_retired(&self) -> bool {
+        self.shared.state.lock().is_retired
+    }
+
+    /// How many calls the server takes at once.
+    pub fn max_streams(&self) -> usize {
+        self.shared.state.lock().max_streams
     }
 
     /// How many more calls the server takes now.
     pub fn free_streams(&self) -> usize {
-        self.lock().connection.free_streams()
+        let state = self.shared.state.lock();
+        if state.is_retired { 0 } else { state.max_streams.saturating_sub(state.calls) }
     }
 
     pub fn round_trip(&self) -> Duration {
-        self.lock().round_trip
+        self.shared.state.lock().round_trip
     }
 
     /// When a call last used it.
     pub fn used_at(&self) -> Instant {
-        self.lock().used_at
-    }
-
-    /// Queues a request, which is sent when its call is polled or with another one. Returns the id of its stream,
-    /// and how long recent calls took.
-    pub(super) fn add(&self, stream: Box<Stream>, now: Instant) -> (u32, Duration) {
-        let mut state = self.lock();
-        let is_first = state.connection.stream_count() == 0;
-        let was_idle = now.saturating_duration_since(state.used_at) > MAX_UNCHECKED_IDLE;
-        if was_idle || (is_first && !stream.request.effect.may_resend() && state.connection.has_answered()) {
-            state.checks_left = IDLE_CHECKS;
-        }
-        state.silent_since.get_or_insert(now);
-        (state.connection.add(stream), state.response_time)
-    }
-
-    /// Removes a stream, ended or not, and passes its call's duties on.
-    pub(super) fn remove(&self, id: u32, started_at: Instant) -> Option<Removed> {
-        let mut state = self.lock();
-        let stream = state.connection.remove(id)?;
-        let may_be_processed = match (&stream.ending, stream.started_at_byte) {
-            (_, None) => false,
-            _ if stream.has_head => true,
-            (Some(Err(ConnectionError::NotTaken(_) | ConnectionError::HttpOnly { .. })), _) => false,
-            (_, Some(start)) => state.connection.failure().is_none() || self.byte_counts.written() > start,
-        };
-        let is_cancelled = stream.ending.is_none() && !(stream.request.is_streaming && stream.has_head);
-        if is_cancelled && self.sharing != Sharing::OneTask {
-            // The connection may be dead, or megabytes that nobody wants may be on their way.
-            if stream.is_large || state.is_silent_for(MAX_SILENCE_AT_CANCEL, clock::now()) {
-                state.connection.retire();
-            }
-        } else if may_be_processed && !state.connection.is_response_owed() {
-            state.silent_since = None;
-        }
-        if stream.has_head && !stream.request.is_streaming {
-            // The last use of the socket saves a reading of the clock.
-            let response_time = state.used_at.saturating_duration_since(started_at);
-            state.response_time = (state.response_time + response_time) / 2;
-            state.round_trip = response_time.min(2 * state.round_trip + ROUND_TRIP_STEP);
-        }
-        state.reader.take_if(|reader| *reader == id);
-        state.has_unsent_cancel |= is_cancelled;
-        self.leave(state, is_cancelled);
-        Some(Removed { stream, may_be_processed })
+        self.shared.state.lock().used_at
     }
 
     /// Takes no more calls, and closes when those that it has have left.
     pub(super) fn retire(&self) {
-        let mut state = self.lock();
-        state.connection.retire();
-        self.leave(state, false);
+        self.shared.state.lock().retire();
+    }
+}
+
+/// What `Call` needs.
+impl Channel {
+    /// Gives h2 a request. Returns the number of the call among those of the channel, and its stream.
+    pub(super) fn add(
+        &self,
+        request: &GrpcRequest,
+        upload: &Upload,
+        demands: Demands,
+        now: Instant,
+    ) -> (u64, Result<Handles, ConnectionError>) {
+        let mut state = self.shared.state.lock();
+        let number = state.calls_begun;
+        state.calls_begun += 1;
+        let opened = if state.is_retired {
+            Err(not_sent("the connection was closing"))
+        } else if state.is_full() {
+            // h2 would hold the request back, although another connection could take it.
+            Err(not_sent("the server allows no more calls on the connection (--max-concurrent-streams)"))
+        } else {
+            self.open_stream(request, upload)
+        };
+        if opened.is_err() {
+            return (number, opened);
+        }
+        let was_idle = now.saturating_duration_since(state.used_at) > MAX_UNCHECKED_IDLE;
+        if state.calls == 0 && (was_idle || !request.effect.may_resend()) {
+            self.shared.wire.check_for_input();
+        }
+        if request.message.len() > MAX_SMALL_REQUEST {
+            state.uploads.push(upload.clone());
+        }
+        state.count_in(demands);
+        state.used_at = now;
+        state.silent_since.get_or_insert(now);
+        if self.sharing() == Sharing::Calls && state.has_small_calls() {
+            state.window = SHARED_WINDOW;
+        }
+        (number, opened)
     }
 
-    /// Reads or changes the state of the connection.
-    pub(super) fn with_connection<T>(&self, access: impl FnOnce(&mut Connection) -> T) -> T {
-        access(&mut self.lock().connection)
+    fn open_stream(&self, request: &GrpcRequest, upload: &Upload) -> Result<Handles, ConnectionError> {
+        let head = request.head(&self.authority)?;
+        // A sender may keep a handle of its stream, so each call has its own.
+        let (response, mut stream) = self.sender.clone().send_request(head, false).map_err(not_sent)?;
+        stream.send_data(upload.message(request.message.clone()), !request.stays_open).map_err(not_sent)?;
+        Ok((response, stream))
     }
 
-    fn lock(&self) -> Locked<'_> {
-        self.state.lock()
+    /// Records that the response of a call has begun.
+    pub(super) fn on_head(&self, number: u64) {
+        let mut state = self.shared.state.lock();
+        state.latest_answered = state.latest_answered.max(Some(number));
+    }
+
+    pub(super) fn change_demands(&self, before: Demands, after: Demands) {
+        let mut state = self.shared.state.lock();
+        state.count_out(before);
+        state.count_in(after);
+        if state.owed_calls == 0 {
+            state.silent_since = None;
+        }
+    }
+
+    /// Lets a response of this length arrive within one round trip, if that delays no other call.
+    pub(super) fn widen_window(&self, length: usize) {
+        let mut state = self.shared.state.lock();
+        let wanted = u32::try_from(length).unwrap_or(MAX_WINDOW).clamp(EXCLUSIVE_WINDOW, MAX_WINDOW);
+        if !state.has_small_calls() && wanted > state.window {
+            state.window = wanted;
+            state.wake_task();
+        }
+    }
+
+    pub(super) fn remove(&self, upload: &Upload, demands: Demands, departure: Departure, now: Instant) {
+        let read = self.shared.byte_counts.read();
+        let mut state = self.shared.state.lock();
+        state.count_out(demands);
+        state.uploads.retain(|other| other != upload);
+        state.used_at = now;
+        match departure {
+            Departure::Answered(response_time) => {
+                state.read_at_response = Some(read);
+                if let Some(response_time) = response_time {
+                    state.round_trip = response_time.min(2 * state.round_trip + ROUND_TRIP_STEP);
+                }
+            }
+            Departure::Cancelled if self.sharing() == Sharing::Calls => {
+                // On a slow link, new calls would wait behind bytes that nobody wants until they too time out and add theirs.
+                let unwanted = read.saturating_sub(state.read_at_response.unwrap_or(0));
+                let is_clogged = demands.is_large || unwanted > SHARED_WINDOW.into() || self.is_backed_up();
+                state.is_retired |= is_clogged || state.is_silent_for(MAX_SILENCE_AT_CANCEL, now);
+                // The silence adds up across calls, each of which may have little time.
+                return state.wake_task();
+            }
+            Departure::Cancelled | Departure::Finished => {}
+            Departure::Broken => state.is_retired = true,
+        }
+        if state.owed_calls == 0 && state.failure.is_none() {
+            state.silent_since = None;
+        }
+        if state.calls == 0 {
+            state.wake_task();
+        }
+    }
+
+    /// Whether bytes wait for room in the socket. h2 may then have begun a frame that cannot be taken back.
+    pub(super) fn is_backed_up(&self) -> bool {
+        self.shared.wire.is_backed_up()
+    }
+
+    /// How many bytes the server's machine is known to have got.
+    pub(super) fn acknowledged(&self) -> u64 {
+        self.shared.wire.measure_upload();
+        self.shared.byte_counts.acknowledged()
+    }
+
+    /// Why the connection has ended, if it has. Nothing is written afterwards.
+    pub(super) fn failure(&self) -> Option<ConnectionError> {
+        self.shared.state.lock().failure.clone()
+    }
+
+    /// Whether the server has begun to answer this call or a later one.
+    pub(super) fn has_answered_from(&self, number: u64) -> bool {
+        self.shared.state.lock().latest_answered >= Some(number)
+    }
+
+    pub(super) fn until_going_away(&self) -> WaitForCancellationFutureOwned {
+        self.shared.going_away.clone().cancelled_owned()
+    }
+}
+
+impl Drop for Channel {
+    fn drop(&mut self) {
+        self.retire();
     }
 }
 
 impl State {
+    fn new(sharing: Sharing, now: Instant) -> State {
+        State {
+            calls: 0,
+            large_calls: 0,
+            owed_calls: 0,
+            costly_calls: 0,
+            uploads: Vec::new(),
+            calls_begun: 0,
+            latest_answered: None,
+            max_streams: 0,
+            window: if sharing == Sharing::OneTask { EXCLUSIVE_WINDOW } else { SHARED_WINDOW },
+            used_at: now,
+            heard_at: now,
+            silent_since: None,
+            round_trip: Duration::ZERO,
+            read_at_response: None,
+            is_retired: false,
+            complaint: None,
+            failure: None,
+            task: None,
+        }
+    }
+
+    fn count_in(&mut self, demands: Demands) {
+        self.calls += 1;
+        self.large_calls += usize::from(demands.is_large);
+        self.owed_calls += usize::from(demands.is_owed);
+        self.costly_calls += usize::from(demands.is_costly);
+    }
+
+    fn count_out(&mut self, demands: Demands) {
+        self.calls -= 1;
+        self.large_calls -= usize::from(demands.is_large);
+        self.owed_calls -= usize::from(demands.is_owed);
+        self.costly_calls -= usize::from(demands.is_costly);
+    }
+
+    /// Whether a large response could delay a call that is not large itself.
+    fn has_small_calls(&self) -> bool {
+        self.calls > self.large_calls.max(1)
+    }
+
+    fn is_full(&self) -> bool {
+        self.calls >= self.max_streams
+    }
+
     fn is_silent_for(&self, limit: Duration, now: Instant) -> bool {
         self.silent_since.is_some_and(|since| now.saturating_duration_since(since) >= limit + self.round_trip)
     }
 
-    fn is_socket_stuck(&self, now: Instant) -> bool {
-        self.socket.is_none() && now.saturating_duration_since(self.used_at) >= MAX_SOCKET_USE
-    }
-}
-
-/// Releases the lock, then wakes the calls that have news, so that they do not wait for it.
-fn unlock(mut state: Locked<'_>) {
-    if !state.connection.to_wake.is_empty() {
-        let wakers = std::mem::take(&mut state.connection.to_wake);
-        drop(state);
-        lane::wake_together(wakers);
-    }
-}
-
-/// Silence is counted in ticks, so that a stall of this process counts as one at most.
-const TICK: Duration = Duration::from_millis(2500);
-
-/// etcd closes a connection whose PINGs are less than 5 s apart (`--grpc-keepalive-min-time`).
-const TICKS_BEFORE_PING: u64 = 2;
-const TICKS_IN_ALL: u64 = 4;
-
-/// The least time for which a connection may be silent.
-pub const SILENCE_LIMIT: Duration = TICK.saturating_mul(TICKS_IN_ALL as u32);
-
-/// A PING waits behind what was written before it, so each such amount earns another tick.
-const UPLOAD_PER_TICK: u64 = 64 << 10;
-
-/// A server goes on with a costly request whose connection is gone, so a repeat would only add to its overload.
-const TICKS_FOR_COSTLY: u64 = (MAX_WAIT.as_millis() / TICK.as_millis()) as u64;
-
-pub enum Verdict {
-    Ping,
-    GiveUp,
-}
-
-#[derive(Default)]
-pub struct Watchdog {
-    timer: Option<Sleep>,
-    /// The ticks since bytes arrived. The first of them may have come at once.
-    ticks: u64,
-}
-
-impl Watchdog {
-    /// Records that bytes have arrived.
-    pub fn reset(&mut self) {
-        self.ticks = 0;
+    fn retire(&mut self) {
+        self.is_retired = true;
+        self.wake_task();
     }
 
-    /// Call this while a response is owed, after a read has found nothing.
-    pub fn poll(&mut self, connection: &Connection, context: &mut Context<'_>) -> Poll<Verdict> {
-        loop {
-            let now = clock::now();
-            let timer = self.timer.get_or_insert_with(|| clock::sleep_until(now + TICK));
-            // A timer that has expired while nothing was owed would report a stall if it were polled.
-            if now < timer.at() {
-                ready!(Pin::new(timer).poll(context));
-            }
-            let whole_ticks = self.ticks;
-            (self.timer, self.ticks) = (None, whole_ticks + 1);
-            if whole_ticks == TICKS_BEFORE_PING {
-                return Poll::Ready(Verdict::Ping);
-            }
-            if whole_ticks > TICKS_BEFORE_PING && whole_ticks >= ticks_allowed(connection) {
-                return Poll::Ready(Verdict::GiveUp);
-            }
+    fn wake_task(&mut self) {
+        if let Some(task) = self.task.take() {
+            task.wake();
         }
     }
 }
 
-fn ticks_allowed(connection: &Connection) -> u64 {
-    let upload: u64 = connection.unanswered().map(|stream| stream.sent_bytes).sum();
-    let is_costly = connection.unanswered().any(|stream| stream.request.is_costly);
-    upload / UPLOAD_PER_TICK + if is_costly { TICKS_FOR_COSTLY } else { TICKS_IN_ALL }
+fn not_sent(why: impl std::fmt::Display) -> ConnectionError {
+    ConnectionError::NotTaken(format!("the request was not sent, because {why}"))
 }

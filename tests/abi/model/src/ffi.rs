@@ -1,4 +1,4 @@
-//! Replaces `src/ffi` with models of a readiness descriptor and of the futex.
+//! Replaces `src/ffi` with a model of a readiness descriptor.
 
 pub mod readiness {
     use loom::sync::{Condvar, Mutex};
@@ -31,58 +31,5 @@ pub mod readiness {
         pub fn lower(&self) {
             *self.is_raised.lock().expect("unpoisoned") = false;
         }
-    }
-}
-
-pub mod futex {
-    use std::time::Duration;
-
-    use loom::sync::{Condvar, Mutex};
-
-    use crate::sync::{AtomicU32, Ordering};
-
-    struct Sleeper {
-        word: usize,
-        bits: u32,
-        is_woken: bool,
-    }
-
-    /// As in the kernel, one lock covers the look at the word and the start of the sleep.
-    #[derive(Default)]
-    pub struct Kernel {
-        sleepers: Mutex<Vec<Sleeper>>,
-        woken: Condvar,
-    }
-
-    loom::lazy_static! {
-        pub static ref KERNEL: Kernel = Kernel::default();
-    }
-
-    /// No time passes here, so a lost wakeup is a deadlock.
-    pub struct Deadline;
-
-    impl Deadline {
-        pub fn after(_: Duration) -> Option<Deadline> {
-            None
-        }
-    }
-
-    pub fn wait(word: &AtomicU32, expected: u32, bits: u32, _: Option<&Deadline>) -> bool {
-        let mut sleepers = KERNEL.sleepers.lock().expect("unpoisoned");
-        if word.load(Ordering::Relaxed) == expected {
-            let number = sleepers.len();
-            sleepers.push(Sleeper { word: word.number(), bits, is_woken: false });
-            while !sleepers[number].is_woken {
-                sleepers = KERNEL.woken.wait(sleepers).expect("unpoisoned");
-            }
-        }
-        true
-    }
-
-    pub fn wake(word: &AtomicU32, bits: u32) {
-        for sleeper in KERNEL.sleepers.lock().expect("unpoisoned").iter_mut() {
-            sleeper.is_woken |= sleeper.word == word.number() && sleeper.bits & bits != 0;
-        }
-        KERNEL.woken.notify_all();
     }
 }

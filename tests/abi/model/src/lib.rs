@@ -24,25 +24,10 @@ pub mod rt {
 
     pub use crate::{sync, thread};
 
-    /// A lane on 64-bit Linux.
-    pub mod lane {
-        pub mod sleeper;
-        pub mod wakeup;
-    }
-
-    /// A lane on other systems.
-    #[path = "lane"]
-    #[expect(clippy::duplicate_mod, reason = "the same wakeup is checked with each sleeper")]
-    pub mod portable_lane {
-        #[path = "sleeper_portable.rs"]
-        pub mod sleeper;
-        pub mod wakeup;
-    }
-
     /// Replaces `src/rt/clock.rs`.
     pub mod clock {
         #[expect(clippy::disallowed_methods, reason = "this stands for the wrapper")]
-        pub fn read() -> std::time::Instant {
+        pub fn now() -> std::time::Instant {
             std::time::Instant::now()
         }
     }
@@ -76,8 +61,5 @@ pub mod rt {
 pub fn check(preemptions: usize, test: impl Fn() + Send + Sync + 'static) {
     let mut model = loom::model::Builder::new();
     model.preemption_bound = Some(preemptions);
-    model.check(move || {
-        sync::create_statics();
-        test();
-    });
+    model.check(test);
 }

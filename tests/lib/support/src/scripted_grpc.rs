@@ -6,6 +6,7 @@
 mod connection;
 pub mod frame;
 mod reply;
+mod windows;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{Ipv4Addr, Shutdown, SocketAddr, TcpListener, TcpStream};

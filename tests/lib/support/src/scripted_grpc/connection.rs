@@ -16,6 +16,7 @@ use super::frame::{
     ACK, CONTINUATION, DATA, END_HEADERS, END_STREAM, Frame, HEADERS, PING, RST_STREAM, SETTINGS, WINDOW_UPDATE,
 };
 use super::reply::{Step, go_away};
+use super::windows::Windows;
 use super::{GrpcCall, GrpcReply, Record, Script};
 use crate::gate::{Gate, wait_for_any};
 use crate::scripted_server::{Cut, Phase, send_fin, send_reset, shut};
@@ -27,8 +28,8 @@ pub(super) struct Connection {
     number: usize,
     record: Arc<Record>,
     script: Arc<Script>,
-    /// Keeps the frames of concurrent replies apart.
-    writing: Mutex<()>,
+    /// Its lock also keeps the frames of concurrent replies apart.
+    writing: Mutex<Windows>,
     unfinished_replies: AtomicUsize,
 }
 
@@ -98,7 +99,7 @@ impl Connection {
             }
             match frame.kind {
                 SETTINGS if !frame.has(ACK) => self.send(&Frame::new(SETTINGS, ACK, 0, []))?,
-                PING if !frame.has(ACK) => self.send(&Frame::new(PING, ACK, 0, frame.payload))?,
+                PING if !frame.has(ACK) => self.send(&Frame::new(PING, ACK, 0, frame.payload.clone()))?,
                 RST_STREAM => drop(self.record.change(|book| book.reset.insert((self.number, frame.stream)))),
                 HEADERS | CONTINUATION => {
                     block.extend_from_slice(&frame.payload);
@@ -130,6 +131,10 @@ impl Connection {
                     }
                 }
                 _ => {}
+            }
+            if matches!(frame.kind, SETTINGS | WINDOW_UPDATE | RST_STREAM) {
+                let mut windows = self.lock_writing();
+                self.write(&windows.receive(&frame))?;
             }
         }
     }
@@ -189,11 +194,11 @@ impl Connection {
 
     /// `ends` is whether the reply of these steps ends its call.
     fn perform(&self, stream: u32, steps: &[Step], ends: bool) -> Result<(), Over> {
-        let _writing = self.lock_writing();
+        let mut windows = self.lock_writing();
         for step in steps {
             match step {
-                Step::OnStream(frame) => self.write(&Frame { stream, ..frame.clone() }.encode())?,
-                Step::OnConnection(frame) => self.write(&frame.encode())?,
+                Step::OnStream(frame) => self.write(&windows.send(Frame { stream, ..frame.clone() }))?,
+                Step::OnConnection(frame) => self.write(&windows.send(frame.clone()))?,
                 Step::GoAwayWithout => self.write(&go_away(stream.saturating_sub(2)).encode())?,
                 Step::GoAwayAfter => self.write(&go_away(stream).encode())?,
                 Step::Raw(bytes) => self.write(bytes)?,
@@ -246,7 +251,7 @@ impl Connection {
         while (&*self.stream).read(&mut [0; 16 << 10]).is_ok_and(|count| count > 0) {}
     }
 
-    fn lock_writing(&self) -> MutexGuard<'_, ()> {
+    fn lock_writing(&self) -> MutexGuard<'_, Windows> {
         self.writing.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
