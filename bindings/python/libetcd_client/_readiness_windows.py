@@ -1,12 +1,16 @@
-"""On Windows a queue has an event object, for which asyncio has no public API. The system's thread pool waits and wakes the loop."""
+"""On Windows a queue has an event object, for which asyncio has no public API. So a thread waits for it and wakes the loop.
+
+Python handles signals only on the main thread, so no interrupt can keep this thread from waiting again.
+"""
 from __future__ import annotations
 
-import atexit
-import contextlib
 import ctypes
 import sys
+import threading
 from asyncio import AbstractEventLoop
-from ctypes.wintypes import BOOLEAN, HANDLE, LPHANDLE, LPVOID, ULONG
+from contextlib import suppress
+from ctypes.wintypes import DWORD, HANDLE
+from queue import Empty, SimpleQueue
 from typing import Callable
 
 from ._handle import Handle
@@ -15,69 +19,74 @@ from ._library import lib
 assert sys.platform == "win32"
 
 _INFINITE = 0xFFFFFFFF
-_WT_EXECUTEONLYONCE = 8
-_INVALID_HANDLE_VALUE = HANDLE(-1)
+#: The seconds after which a wake-up is repeated if the loop has not acted on it, because an interrupt may have discarded it.
+_REPEAT_AFTER = 0.1
 
-_WaitCallback = ctypes.WINFUNCTYPE(None, LPVOID, BOOLEAN)
-_kernel32 = ctypes.WinDLL("kernel32", use_last_error=True)
-_kernel32.RegisterWaitForSingleObject.argtypes = LPHANDLE, HANDLE, _WaitCallback, LPVOID, ULONG, ULONG
-_kernel32.UnregisterWaitEx.argtypes = HANDLE, HANDLE
+_kernel32 = ctypes.WinDLL("kernel32")
+_kernel32.WaitForSingleObject.argtypes = HANDLE, DWORD
 
 
 class _Reader:
     def __init__(self, loop: AbstractEventLoop, queue: Handle, callback: Callable[[], object]) -> None:
-        self._loop, self._queue, self._callback = loop, queue, callback
-        self._wait = HANDLE()
+        self._loop = loop
+        self._queue = queue
+        self._callback = callback
+        self._event = lib.etcd_queue_handle(queue)
+        if not self._event:
+            raise OSError("Windows has no event object left for the queue")
+        self._using_event = threading.Lock()
+        self._is_removed = False
 
-    def register(self) -> None:
-        event = lib.etcd_queue_handle(self._queue)
-        # Only once: the event stays set until the loop has polled the queue, and the pool would spin until then.
-        if not _kernel32.RegisterWaitForSingleObject(self._wait, event, _on_signal, self._queue, _INFINITE, _WT_EXECUTEONLYONCE):
-            raise ctypes.WinError(ctypes.get_last_error())
+    def remove(self) -> None:
+        """Returns when the thread can no longer use the event, which is freed with the queue."""
+        self._is_removed = True
+        lib.etcd_queue_wakeup(self._queue)
+        with self._using_event:
+            pass
 
-    def unregister(self) -> None:
-        """Returns when the pool can no longer call wake_loop."""
-        wait, self._wait = self._wait, HANDLE()
-        if wait:
-            _kernel32.UnregisterWaitEx(wait, _INVALID_HANDLE_VALUE)
+    def serve(self) -> None:
+        with suppress(RuntimeError):  # the loop is closed
+            while self._wait_for_event():
+                self._wake_loop()
+        # A closed loop cannot remove its reader.
+        _readers.pop(id(self._queue), None)
 
-    def wake_loop(self) -> None:
-        """Runs on a thread of the pool."""
-        with contextlib.suppress(RuntimeError):  # the loop is closed
-            self._loop.call_soon_threadsafe(self._run)
+    def _wait_for_event(self) -> bool:
+        """Returns whether the reader is still wanted."""
+        with self._using_event:
+            if not self._is_removed:
+                _kernel32.WaitForSingleObject(self._event, _INFINITE)
+        return not self._is_removed
 
-    def _run(self) -> None:
-        if not self._wait:  # removed meanwhile
-            return
-        try:
+    def _wake_loop(self) -> None:
+        """Waits for the loop, because the event stays set until that has polled the queue."""
+        polled: SimpleQueue[None] = SimpleQueue()
+        self._loop.call_soon_threadsafe(self._run, polled)
+        while not self._is_removed:
+            with suppress(Empty):
+                polled.get(timeout=_REPEAT_AFTER)
+                return
+            # Wake-ups would pile up in a loop that is stopped.
+            if self._loop.is_running() or self._loop.is_closed():
+                return
+
+    def _run(self, polled: SimpleQueue[None]) -> None:
+        if not self._is_removed:
             self._callback()
-        finally:
-            if self._wait:
-                self.unregister()
-                self.register()
+        polled.put(None)
 
 
-_readers: dict[int | None, _Reader] = {}
-_on_signal = _WaitCallback(lambda queue, _timed_out: _readers[queue].wake_loop())
+#: By the id of the queue's handle, which the reader keeps alive.
+_readers: dict[int, _Reader] = {}
 
 
 def add_reader(loop: AbstractEventLoop, queue: Handle, callback: Callable[[], object]) -> None:
-    # A loop that was closed before it heard that its queue was dropped cannot remove its reader.
-    for reader in list(_readers.values()):
-        if reader._loop.is_closed():
-            remove_reader(reader._loop, reader._queue)
-    _readers[queue.value] = _Reader(loop, queue, callback)
-    _readers[queue.value].register()
+    reader = _Reader(loop, queue, callback)
+    _readers[id(queue)] = reader
+    threading.Thread(target=reader.serve, name="etcd-readiness", daemon=True).start()
 
 
 def remove_reader(loop: AbstractEventLoop, queue: Handle) -> None:
-    if (reader := _readers.get(queue.value)) is not None:
-        reader.unregister()
-        _readers.pop(queue.value, None)
-
-
-@atexit.register
-def _unregister_all() -> None:
-    """The pool must not call into an interpreter that has shut down."""
-    for reader in list(_readers.values()):
-        reader.unregister()
+    if (reader := _readers.get(id(queue))) is not None:
+        reader.remove()
+        _readers.pop(id(queue), None)
