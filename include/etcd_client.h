@@ -1155,7 +1155,7 @@ extern "C" {
  * opens a connection, at most once a second. If the new file is unusable, the client logs a warning and keeps the old
  * contents. A connection waits at most 0.5 s for a reload. Anything but a regular file, such as a pipe, is read only
  * once. A relative path refers to the working directory at the time of this call, and one that begins with ~/ to the
- * home directory.
+ * home directory. On Windows the slash may be a backslash.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config or path is NULL, or path is empty, is not UTF-8, or is PEM text instead of a path.
  * If no authority was accepted, etcd_client_new then fails and reports the reason.

@@ -263,7 +263,7 @@ fn checked_path(argument: &str, path: &str) -> Result<PathBuf> {
         return Err(Error::invalid_argument(argument, why));
     }
     // Only a shell replaces the tilde, and configuration files have it too.
-    let in_home = path.strip_prefix("~/").filter(|_| !Path::new("~").exists());
+    let in_home = Path::new(path).strip_prefix("~").ok().filter(|_| !Path::new("~").exists());
     let path = in_home.and_then(|rest| Some(std::env::home_dir()?.join(rest))).unwrap_or_else(|| path.into());
     Ok(std::path::absolute(&path).unwrap_or(path))
 }

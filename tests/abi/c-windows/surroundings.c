@@ -109,6 +109,14 @@ static void tls(const char *endpoint)
     DeleteFileW(name);
 }
 
+static void home_folder(const char *endpoint)
+{
+    char here[MAX_PATH];
+    if (!GetCurrentDirectoryA(sizeof here, here) || !SetEnvironmentVariableA("USERPROFILE", here)) bail_out("no home folder");
+    CHECK(get_over_tls(endpoint, "~/ca.pem", 1) == ETCD_OK, "~/ is the home folder");
+    CHECK(get_over_tls(endpoint, "~\\ca.pem", 1) == ETCD_OK, "and so is ~\\");
+}
+
 int main(void)
 {
     names();
@@ -117,5 +125,6 @@ int main(void)
     discovery();
     if (getenv("ETCD_TLS_ENDPOINT") == NULL) bail_out("ETCD_TLS_ENDPOINT is not set");
     tls(getenv("ETCD_TLS_ENDPOINT"));
+    home_folder(getenv("ETCD_TLS_ENDPOINT"));
     return checks_done();
 }
