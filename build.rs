@@ -1,9 +1,10 @@
-//! Generates the C header and names the shared library.
+//! Generates the C header, names the shared library, and gives the DLL its version.
 
 use std::collections::BTreeMap;
 use std::io::Write;
 use std::mem::take;
 use std::path::Path;
+use std::process::Command;
 use std::{env, fs};
 
 use cbindgen::Bindings;
@@ -19,6 +20,7 @@ fn main() -> Result<()> {
     println!("cargo:rustc-env=ETCD_BUILD_TARGET={}", env::var("TARGET").unwrap_or_default());
     println!("cargo:rustc-env=ETCD_BUILD_PROFILE={}", env::var("PROFILE").unwrap_or_default());
     name_the_shared_library();
+    add_version_resource()?;
     write_cmake_version(Path::new(&root))?;
     generate_header(Path::new(&root))
 }
@@ -41,6 +43,80 @@ fn name_the_shared_library() {
         }
         _ => {}
     }
+}
+
+/// A DLL has no version in its name, so installers and crash dumps read this resource. The static library does not get it, because
+/// it would become the version of the program.
+fn add_version_resource() -> Result<()> {
+    if env::var("CARGO_CFG_TARGET_OS")? != "windows" {
+        return Ok(());
+    }
+    let out_dir = env::var("OUT_DIR")?;
+    let out_dir = Path::new(&out_dir);
+    fs::write(out_dir.join("version.rc"), version_resource()?)?;
+
+    let is_msvc = env::var("CARGO_CFG_TARGET_ENV")? == "msvc";
+    let compiled = if is_msvc { "version.res" } else { "version.o" };
+    let arguments = [if is_msvc { "/fo" } else { "-o" }, compiled, "version.rc"];
+    let compilers = resource_compilers(is_msvc)?;
+    for compiler in &compilers {
+        // The names are relative, because windres cannot pass a path with a space to its preprocessor.
+        let status = Command::new(compiler).args(arguments).current_dir(out_dir).status();
+        if status.is_ok_and(|status| status.success()) {
+            println!("cargo:rustc-cdylib-link-arg={}", out_dir.join(compiled).display());
+            return Ok(());
+        }
+    }
+    println!("cargo:warning=The DLL gets no version resource, for which {} must be in PATH.", compilers.join(" or "));
+    Ok(())
+}
+
+/// The programs that can compile a resource for the target, in the order in which to try them.
+fn resource_compilers(is_msvc: bool) -> Result<Vec<String>> {
+    if is_msvc {
+        return Ok(vec!["rc".to_owned(), "llvm-rc".to_owned()]);
+    }
+    let target = env::var("TARGET")?;
+    let processor = target.split('-').next().unwrap_or_default();
+    let mut compilers = vec![format!("{processor}-w64-mingw32-windres")];
+    // Without a prefix, windres writes objects for its own processor.
+    if env::var("HOST")? == target {
+        compilers.push("windres".to_owned());
+    }
+    Ok(compilers)
+}
+
+/// The numbers stand for Windows NT, a DLL, American English and UTF-16. Their names would need the headers of Windows.
+fn version_resource() -> Result<String> {
+    let version = env::var("CARGO_PKG_VERSION")?;
+    let major = env::var("CARGO_PKG_VERSION_MAJOR")?;
+    let minor = env::var("CARGO_PKG_VERSION_MINOR")?;
+    let patch = env::var("CARGO_PKG_VERSION_PATCH")?;
+    Ok(format!(
+        r#"1 VERSIONINFO
+FILEVERSION {major},{minor},{patch},0
+PRODUCTVERSION {major},{minor},{patch},0
+FILEOS 0x40004
+FILETYPE 2
+BEGIN
+    BLOCK "StringFileInfo"
+    BEGIN
+        BLOCK "040904B0"
+        BEGIN
+            VALUE "FileDescription", "etcd client for native programs"
+            VALUE "FileVersion", "{version}"
+            VALUE "OriginalFilename", "etcd_client.dll"
+            VALUE "ProductName", "libetcd_client"
+            VALUE "ProductVersion", "{version}"
+        END
+    END
+    BLOCK "VarFileInfo"
+    BEGIN
+        VALUE "Translation", 0x409, 1200
+    END
+END
+"#
+    ))
 }
 
 /// cargo-c gives the SONAME itself, from what Cargo.toml says under package.metadata.capi.

@@ -1,5 +1,5 @@
 /* What a client finds around it on Windows: names, name servers, the environment's proxies, paths of files, sockets that are
- * not there, and TLS on what the system offers. */
+ * not there, and TLS on what the system offers. Also the version that Windows finds in the DLL. */
 #include "name_server.h"
 
 static const char ANSWER[] = "HTTP/1.1 200 OK\r\nX-Etcd-Index: 1\r\nContent-Type: application/json\r\nConnection: close\r\n\r\n"
@@ -117,8 +117,27 @@ static void home_folder(const char *endpoint)
     CHECK(get_over_tls(endpoint, "~\\ca.pem", 1) == ETCD_OK, "and so is ~\\");
 }
 
+/* Installers and crash dumps read this. */
+static void file_version(void)
+{
+    static DWORD resource[1024];
+    void *value = NULL;
+    const VS_FIXEDFILEINFO *fixed;
+    UINT size = 0;
+
+    if (!GetFileVersionInfoA("etcd_client.dll", 0, sizeof resource, resource)) bail_out("the DLL has no version resource");
+    if (!VerQueryValueA(resource, "\\", &value, &size)) bail_out("the resource has no numbers");
+    fixed = value;
+    CHECK(HIWORD(fixed->dwFileVersionMS) == ETCD_CLIENT_VERSION_MAJOR, "the major version");
+    CHECK(LOWORD(fixed->dwFileVersionMS) == ETCD_CLIENT_VERSION_MINOR, "the minor version");
+    CHECK(HIWORD(fixed->dwFileVersionLS) == ETCD_CLIENT_VERSION_PATCH, "the patch version");
+    if (!VerQueryValueA(resource, "\\StringFileInfo\\040904B0\\FileVersion", &value, &size)) bail_out("the resource has no text");
+    CHECK_TEXT(etcd_version(), value, "the version as text");
+}
+
 int main(void)
 {
+    file_version();
     names();
     unix_sockets();
     proxies();
