@@ -10,6 +10,8 @@
 //! Start reading at `handle.rs`, then `strings.rs` and `panics.rs`: most exported functions use all three.
 #![allow(clippy::disallowed_methods)]
 
+#[cfg(unix)]
+pub mod fork;
 pub mod handle;
 pub mod out;
 pub mod panics;

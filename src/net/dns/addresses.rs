@@ -19,6 +19,8 @@ use crate::common::faults::Site;
 use crate::common::mutex::Mutex;
 use crate::common::simulation::{Branch, reach};
 use crate::common::{faults, simulation};
+#[cfg(unix)]
+use crate::ffi::fork::RunningLookup;
 use crate::ffi::panics;
 use crate::rt::future::BoxFuture;
 use crate::rt::{clock, thread};
@@ -242,6 +244,8 @@ impl Resolver {
 fn look_up((host, port): &Name) -> io::Result<Vec<SocketAddr>> {
     let resolve = || {
         faults::here(Site::Lookup, host.as_bytes());
+        #[cfg(unix)]
+        let _running = RunningLookup::start();
         (targets::name_to_resolve(host, *port), *port).to_socket_addrs().map(Iterator::collect)
     };
     // The waiters must get a result even after a panic.
