@@ -36,6 +36,7 @@
 
 #include <etcd_client.h>
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -62,7 +63,6 @@
 #include <span>
 #endif
 #if defined(__cpp_impl_coroutine) && __has_include(<coroutine>)
-#include <atomic>
 #include <coroutine>
 #endif
 
@@ -1781,6 +1781,29 @@ void drop(void* function) noexcept
     delete static_cast<Function*>(function);
 }
 
+/// A callback on its way to another thread. The library orders the two threads, but a program's thread sanitizer cannot
+/// see into it.
+template <class Function>
+class handed_over {
+public:
+    template <class Given>
+    handed_over(std::in_place_t, Given&& given) : function_(std::forward<Given>(given))
+    {
+        is_complete_.store(true, std::memory_order_release);
+    }
+    ~handed_over() { static_cast<void>(take_over()); }
+
+    Function& take_over() noexcept
+    {
+        static_cast<void>(is_complete_.load(std::memory_order_acquire));
+        return function_;
+    }
+
+private:
+    Function function_;
+    std::atomic<bool> is_complete_{false};
+};
+
 inline void freer::operator()(etcd_queue* object) const noexcept
 {
     running_poll* const running = running_poll::of_this_thread();
@@ -2928,15 +2951,16 @@ private:
                       "a future's callback takes an etcd::result of what the call brings");
         if (is_refused()) return refused_;
         const auto callback = detail::call_of(receive, pass_result<function>);
+        auto* const kept = new detail::handed_over<function>(std::in_place, std::forward<Receive>(receive));
         return detail::result_of("etcd_future_on_ready",
-                                 etcd_future_on_ready(get(), queue, callback,
-                                                      new function(std::forward<Receive>(receive)), detail::drop<function>));
+                                 etcd_future_on_ready(get(), queue, callback, kept, detail::drop<detail::handed_over<function>>));
     }
 
     template <class Function>
-    static void pass_result(void* function, etcd_future* future) noexcept
+    static void pass_result(void* kept, etcd_future* future) noexcept
     {
-        detail::call_back([&] { (*static_cast<Function*>(function))(take_result(future, detail::taken<Value>())); });
+        Function& function = static_cast<detail::handed_over<Function>*>(kept)->take_over();
+        detail::call_back([&] { function(take_result(future, detail::taken<Value>())); });
     }
 
     etcd::error refused_;

@@ -79,7 +79,7 @@ endif
 	$(INSTALL_STATIC) '$(STATIC)' '$(DESTDIR)$(LIBDIR)/libetcd_client.a'
 	install -m 644 include/*.h* '$(DESTDIR)$(INCLUDEDIR)/'
 	$(MKDIR) '$(DESTDIR)$(PREFIX)/share/etcd_client'
-	install -m 644 packaging/valgrind.supp '$(DESTDIR)$(PREFIX)/share/etcd_client/valgrind.supp'
+	install -m 644 packaging/tsan.supp packaging/valgrind.supp '$(DESTDIR)$(PREFIX)/share/etcd_client/'
 	$(FILL_PC) $(PC_FOR_SYSTEM) packaging/etcd_client.pc.in | $(IN_PREFIX) >'$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client.pc'
 	$(MKDIR) '$(DESTDIR)$(CMAKE_DIR)'
 	sed -e '' $(NAME_FOLDERS) packaging/cmake/EtcdClientConfig.cmake >'$(DESTDIR)$(CMAKE_DIR)/EtcdClientConfig.cmake'

@@ -26,7 +26,7 @@ set(old_name share/etcd_client/etcd-cpp-api)
 foreach(folder "${CMAKE_INSTALL_INCLUDEDIR}/etcd-cpp-api" ${old_name}/include)
     install(DIRECTORY "${apiv3_headers}/" DESTINATION "${folder}" ${development})
 endforeach()
-install(FILES packaging/valgrind.supp DESTINATION "${CMAKE_INSTALL_DATADIR}/etcd_client" ${development})
+install(FILES packaging/tsan.supp packaging/valgrind.supp DESTINATION "${CMAKE_INSTALL_DATADIR}/etcd_client" ${development})
 
 # A release also has the licences of the crates. CMAKE_INSTALL_DOCDIR would be the outer project's folder.
 file(GLOB notices "${tree}/share/doc/libetcd_client/*-LICENCES.*" "${tree}/share/doc/libetcd_client/sbom.cdx.json")

@@ -36,6 +36,7 @@
 
 #include <etcd_client.h>
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -62,7 +63,6 @@
 #include <span>
 #endif
 #if defined(__cpp_impl_coroutine) && __has_include(<coroutine>)
-#include <atomic>
 #include <coroutine>
 #endif
 

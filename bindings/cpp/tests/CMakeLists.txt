@@ -37,6 +37,14 @@ endforeach()
 # The subject of this one is what is thrown, so it has only the last form.
 add_program(throwing slow throwing ${sanitized})
 
+# With the installed suppressions, ThreadSanitizer reports only the program's own races.
+add_built(thread_sanitizer FROM ${here}/thread_sanitizer/correct.cpp ${here}/check.hpp
+    RUN ${first} -std=c++17 -fsanitize=thread ${strict} -g -pthread ${here}/thread_sanitizer/correct.cpp ${cflags} ${libs}
+        -o "${BUILT}/thread_sanitizer")
+add_tiered_test(thread_sanitizer slow NEEDS thread_sanitizer TOOL ${first}
+    RUN "${TOP}/scripts/with-etcd" ${here}/thread_sanitizer/run.sh "${BUILT}/thread_sanitizer" "${STAGE}/share/etcd_client/tsan.supp"
+    PROPERTIES ${alone} TIMEOUT 120)
+
 # The header compiles alone, and every test does, without a warning.
 file(CONFIGURE OUTPUT "${BUILT}/twice.cpp" CONTENT "#include <etcd_client.hpp>\n#include <etcd_client.hpp>\n")
 # All tests become one file, each in a namespace of its own: the headers are read once, which is what takes the time.

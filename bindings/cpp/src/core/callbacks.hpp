@@ -61,6 +61,29 @@ void drop(void* function) noexcept
     delete static_cast<Function*>(function);
 }
 
+/// A callback on its way to another thread. The library orders the two threads, but a program's thread sanitizer cannot
+/// see into it.
+template <class Function>
+class handed_over {
+public:
+    template <class Given>
+    handed_over(std::in_place_t, Given&& given) : function_(std::forward<Given>(given))
+    {
+        is_complete_.store(true, std::memory_order_release);
+    }
+    ~handed_over() { static_cast<void>(take_over()); }
+
+    Function& take_over() noexcept
+    {
+        static_cast<void>(is_complete_.load(std::memory_order_acquire));
+        return function_;
+    }
+
+private:
+    Function function_;
+    std::atomic<bool> is_complete_{false};
+};
+
 inline void freer::operator()(etcd_queue* object) const noexcept
 {
     running_poll* const running = running_poll::of_this_thread();

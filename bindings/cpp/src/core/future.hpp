@@ -114,15 +114,16 @@ private:
                       "a future's callback takes an etcd::result of what the call brings");
         if (is_refused()) return refused_;
         const auto callback = detail::call_of(receive, pass_result<function>);
+        auto* const kept = new detail::handed_over<function>(std::in_place, std::forward<Receive>(receive));
         return detail::result_of("etcd_future_on_ready",
-                                 etcd_future_on_ready(get(), queue, callback,
-                                                      new function(std::forward<Receive>(receive)), detail::drop<function>));
+                                 etcd_future_on_ready(get(), queue, callback, kept, detail::drop<detail::handed_over<function>>));
     }
 
     template <class Function>
-    static void pass_result(void* function, etcd_future* future) noexcept
+    static void pass_result(void* kept, etcd_future* future) noexcept
     {
-        detail::call_back([&] { (*static_cast<Function*>(function))(take_result(future, detail::taken<Value>())); });
+        Function& function = static_cast<detail::handed_over<Function>*>(kept)->take_over();
+        detail::call_back([&] { function(take_result(future, detail::taken<Value>())); });
     }
 
     etcd::error refused_;
