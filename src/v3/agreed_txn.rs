@@ -35,7 +35,7 @@ impl EndpointAttempt<'_> {
         let survey = Survey::of(fields)?;
         let compared = self.ask_for_rights_or_compare(&survey).await?;
         if let Some(key) = survey.hidden_put() {
-            let shown = ShownPut::new(fields, &survey, key, compared)?;
+            let shown = ShownPut::new(&txn.slice_ref(fields), &survey, key, compared)?;
             match send(joined(&shown.then_branch, &shown.rest)?).await {
                 Ok(response) => {
                     let max_body = self.api.config().max_body;

@@ -11,20 +11,21 @@ use bytes::Bytes;
 use prost::Message;
 
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result, decode_error};
-use super::kv::decode::{OP_RANGE, invalid_field};
+use super::kv::decode::invalid_field;
 use super::read_set::ReadSet;
 use super::refusal_code::RefusalCode;
-use super::txn_survey::{COMPARE, FAILURE, PastRead, SUCCESS, Survey, bytes_in, messages_in};
+use super::rights::copy;
+use super::txn_survey::{COMPARE, FAILURE, PastRead, SUCCESS, Survey, bytes_in, elements_of, operations_in};
 use super::wire::decode::DecodeError;
+use super::wire::encoded::{Encoded, EncodedOp, EncodedTxn, EncodedTxnResponse, without_prefix};
 use super::wire::messages::RangeRequest;
 use super::wire::method;
 use super::wire::reader::{Field, Reader, copy_fields};
-use super::wire::writer::Writer;
 use crate::cluster::attempt::Failed;
 use crate::common::error::{self, Effect, Error};
 use crate::common::memory;
 use crate::common::status::Status;
-use crate::net::grpc::message::{PREFIX_LEN, encode};
+use crate::net::grpc::message::encode;
 use crate::rt::future::{BoxFuture, join_bounded};
 
 /// Each may receive a response of the largest size before their sum is checked.
@@ -60,13 +61,11 @@ impl EndpointAttempt<'_> {
         Box::pin(async move {
             let then_branch = self.read_for_branch(txn, &survey.past_reads_of_then).await?;
             let else_branch = self.read_for_branch(txn, &survey.past_reads_of_else).await?;
-            let fields = txn.get(PREFIX_LEN..).unwrap_or_default();
-            let rest = Writer::nested(&|writer| {
-                for comparison in elements_of(fields, COMPARE) {
-                    writer.explicit_bytes(COMPARE, [comparison, b""]);
-                }
-                then_branch.write(writer, fields, SUCCESS, &survey.past_reads_of_then)?;
-                else_branch.write(writer, fields, FAILURE, &survey.past_reads_of_else)
+            let fields = without_prefix(txn);
+            let rest = encode(&EncodedTxn {
+                compare: memory::collect(elements_of(&fields, COMPARE), "a transaction")?,
+                success: then_branch.operations(&fields, SUCCESS, &survey.past_reads_of_then)?,
+                failure: else_branch.operations(&fields, FAILURE, &survey.past_reads_of_else)?,
             })?;
             // What is left may show fewer rights and puts, so it gets a survey of its own.
             let response = self.send_agreed_txn(read_set, &rest, effect).await?;
@@ -75,7 +74,7 @@ impl EndpointAttempt<'_> {
                 |why| decode_error(self.endpoint.url(), method::TXN, why, effect, self.api.config().max_body);
             let succeeded = has_succeeded(&response).map_err(unusable)?;
             match if succeeded { then_branch } else { else_branch } {
-                Branch::Read(reads) => Ok(with_reads(&response, succeeded, &reads).map_err(unusable)?),
+                Branch::Read(reads) => Ok(with_reads(&response, succeeded, reads).map_err(unusable)?),
                 Branch::Failing(attempt_error) => Err(attempt_error),
             }
         })
@@ -127,40 +126,28 @@ fn fails_only_its_branch(attempt_error: &AttemptError) -> bool {
     }
 }
 
-fn elements_of(message: &[u8], list: u64) -> impl Iterator<Item = &[u8]> {
-    messages_in(message).filter(move |(number, _)| *number == list).map(|(_, element)| element)
-}
-
 impl Branch {
-    /// Writes the field `branch` of `txn` with a count in place of each past read, so that all operations keep their positions.
-    fn write(&self, writer: &mut Writer, txn: &[u8], branch: u64, past_reads: &[PastRead<'_>]) -> error::Result<()> {
+    /// The field `branch` of `txn` with a count in place of each past read, so that all operations keep their positions.
+    fn operations(&self, txn: &Bytes, branch: u64, past_reads: &[PastRead<'_>]) -> error::Result<Vec<EncodedOp>> {
         if let Branch::Failing(_) = self
             && let Some(past_read) = past_reads.first()
         {
             // Without any operation, a member that lags could answer the transaction alone.
-            return write_count(writer, branch, past_read.key);
+            return Ok(vec![count_of(past_read.key)?]);
         }
-        let mut past_reads = past_reads.iter().peekable();
-        for (position, operation) in elements_of(txn, branch).enumerate() {
-            match past_reads.next_if(|read| read.position == position) {
-                Some(past_read) => write_count(writer, branch, past_read.key)?,
-                None => writer.explicit_bytes(branch, [operation, b""]),
+        let mut operations = operations_in(txn, branch)?;
+        for past_read in past_reads {
+            if let Some(operation) = operations.get_mut(past_read.position) {
+                *operation = count_of(past_read.key)?;
             }
         }
-        Ok(())
+        Ok(operations)
     }
 }
 
-fn write_count(writer: &mut Writer, branch: u64, key: &[u8]) -> error::Result<()> {
-    const KEY: u64 = 1;
-    const COUNT_ONLY: u64 = 9;
-    writer.begin(branch)?;
-    writer.begin(OP_RANGE)?;
-    writer.bytes(KEY, [key, b""]);
-    writer.number(COUNT_ONLY, true);
-    writer.end();
-    writer.end();
-    Ok(())
+fn count_of(key: &[u8]) -> error::Result<EncodedOp> {
+    let count = encode(&RangeRequest { key: copy(key)?, count_only: true, ..RangeRequest::default() })?;
+    Ok(Encoded::Range(without_prefix(&count)).into())
 }
 
 /// Reads the whole response, so that a broken one does not pass for that of the else branch.
@@ -179,29 +166,20 @@ fn has_succeeded(response: &[u8]) -> std::result::Result<bool, DecodeError> {
 }
 
 /// The response that the caller's own transaction would have got.
-fn with_reads(response: &[u8], succeeded: bool, reads: &[DetachedRead]) -> std::result::Result<Bytes, DecodeError> {
-    let mut headers = memory::vec_with_capacity(reads.len(), "an answer").map_err(DecodeError::Failed)?;
-    for (position, part) in elements_of(response, RESPONSES).enumerate() {
-        if reads.get(headers.len()).is_some_and(|read| read.position == position) {
-            headers.push(fields_of(bytes_in(part, OP_RANGE), |number| number == HEADER)?);
-        }
+fn with_reads(response: &Bytes, succeeded: bool, reads: Vec<DetachedRead>) -> std::result::Result<Bytes, DecodeError> {
+    let mut responses = operations_in(response, RESPONSES).map_err(DecodeError::Failed)?;
+    for read in reads {
+        let Some(EncodedOp { content: Some(Encoded::Range(part)) }) = responses.get_mut(read.position) else {
+            continue;
+        };
+        let mut joined = fields_of(part, |number| number == HEADER)?;
+        memory::reserve(&mut joined, read.response.len(), "an answer").map_err(DecodeError::Failed)?;
+        joined.extend_from_slice(&read.response);
+        *part = joined.into();
     }
-    let message = Writer::nested(&|writer| {
-        writer.bytes(HEADER, [bytes_in(response, HEADER), b""]);
-        writer.number(SUCCEEDED, succeeded);
-        let mut reads = reads.iter().zip(&headers).peekable();
-        for (position, part) in elements_of(response, RESPONSES).enumerate() {
-            let Some((read, header)) = reads.next_if(|(read, _)| read.position == position) else {
-                writer.explicit_bytes(RESPONSES, [part, b""]);
-                continue;
-            };
-            writer.begin(RESPONSES)?;
-            writer.explicit_bytes(OP_RANGE, [header, &read.response]);
-            writer.end();
-        }
-        Ok(())
-    });
-    Ok(message.map_err(DecodeError::Failed)?.slice(PREFIX_LEN..))
+    let header = response.slice_ref(bytes_in(response, HEADER));
+    let message = encode(&EncodedTxnResponse { header, succeeded, responses }).map_err(DecodeError::Failed)?;
+    Ok(without_prefix(&message))
 }
 
 fn fields_of(message: &[u8], is_wanted: fn(u64) -> bool) -> std::result::Result<Vec<u8>, DecodeError> {

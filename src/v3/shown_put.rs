@@ -8,14 +8,15 @@ use bytes::Bytes;
 
 use super::kv::decode::OP_TXN;
 use super::rights::{comparison_that_reads, copy};
-use super::txn_survey::{Delete, Keys, SUCCESS, Survey, messages_in};
+use super::txn_survey::{Delete, Keys, SUCCESS, Survey, messages_in, operations_in};
 use super::wire::decode::DecodeError;
+use super::wire::encoded::{Encoded, EncodedTxn};
 use super::wire::messages::request_op::Request::{RequestDeleteRange, RequestPut};
 use super::wire::messages::{DeleteRangeRequest, PutRequest, RequestOp, TxnRequest};
 use super::wire::reader::copy_fields;
-use super::wire::writer::Writer;
 use crate::common::error::Result;
 use crate::common::memory;
+use crate::net::grpc::message::encode;
 
 pub struct ShownPut {
     /// The transaction without the rest of its top level, and with its gRPC prefix.
@@ -27,7 +28,7 @@ pub struct ShownPut {
 
 impl ShownPut {
     /// `txn` has no gRPC prefix, and puts `key`. The right to read `compared` is shown too.
-    pub fn new(txn: &[u8], survey: &Survey<'_>, key: &[u8], compared: &[Keys<'_>]) -> Result<ShownPut> {
+    pub fn new(txn: &Bytes, survey: &Survey<'_>, key: &[u8], compared: &[Keys<'_>]) -> Result<ShownPut> {
         // A get at a revision is nested so that no member drops it.
         let is_nested = !survey.comparisons.is_empty()
             || survey.else_has_more_than_deletes
@@ -58,7 +59,8 @@ impl ShownPut {
         for keys in &read {
             rest.compare.push(comparison_that_reads(keys)?);
         }
-        let then_branch = if is_nested { nested(txn)? } else { only_then_branch(txn)? };
+        let success = if is_nested { vec![Encoded::Txn(txn.clone()).into()] } else { operations_in(txn, SUCCESS)? };
+        let then_branch = encode(&EncodedTxn { success, ..EncodedTxn::default() })?;
         Ok(ShownPut { then_branch, rest, is_nested })
     }
 
@@ -102,26 +104,6 @@ fn piece_of(delete: &Delete<'_>, keys: Keys<'_>) -> Result<RequestOp> {
     let piece =
         DeleteRangeRequest { key: copy(keys.key)?, range_end: copy(keys.end)?, prev_kv: delete.returns_previous };
     Ok(RequestOp { request: Some(RequestDeleteRange(piece)) })
-}
-
-fn nested(txn: &[u8]) -> Result<Bytes> {
-    Writer::nested(&|writer| {
-        writer.begin(SUCCESS)?;
-        writer.explicit_bytes(OP_TXN, [txn, b""]);
-        writer.end();
-        Ok(())
-    })
-}
-
-fn only_then_branch(txn: &[u8]) -> Result<Bytes> {
-    Writer::nested(&|writer| {
-        for (list, operation) in messages_in(txn) {
-            if list == SUCCESS {
-                writer.explicit_bytes(SUCCESS, [operation, b""]);
-            }
-        }
-        Ok(())
-    })
 }
 
 fn field_of(message: &[u8], wanted: u64) -> Option<&[u8]> {

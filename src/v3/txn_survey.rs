@@ -6,7 +6,11 @@
 //! - Before 3.4.44, 3.5.30 and 3.6.11, none checks the right to read the previous value of a put.
 //! - Before 3.5.36, 3.6.17 and 3.7.3, a full store overlooks nested puts.
 
+use bytes::Bytes;
+use prost::Message;
+
 use super::kv::decode::{OP_DELETE_RANGE, OP_PUT, OP_RANGE, OP_TXN};
+use super::wire::encoded::EncodedOp;
 use super::wire::reader::{Field, Reader};
 use crate::common::error::{Error, Result};
 use crate::common::memory;
@@ -259,6 +263,16 @@ pub fn messages_in(message: &[u8]) -> impl Iterator<Item = (u64, &[u8])> {
         Field::Delimited(content) => Some((number, content.span().of(message))),
         _ => None,
     })
+}
+
+/// The operations in one list of a transaction or its response. A malformed one stays empty, which no reader accepts.
+pub fn operations_in(message: &Bytes, list: u64) -> Result<Vec<EncodedOp>> {
+    let operations = elements_of(message, list).map(|operation| EncodedOp::decode(operation).unwrap_or_default());
+    memory::collect(operations, "a transaction")
+}
+
+pub fn elements_of(message: &Bytes, list: u64) -> impl Iterator<Item = Bytes> {
+    messages_in(message).filter(move |(number, _)| *number == list).map(|(_, element)| message.slice_ref(element))
 }
 
 /// Empty if the message lacks that field.

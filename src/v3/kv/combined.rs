@@ -5,8 +5,6 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::call::mismatched_parts;
-use super::decode::{OP_DELETE_RANGE, OP_PUT, OP_RANGE, OP_TXN};
-use super::encode::{FAILURE, SUCCESS};
 use super::footprint::MAX_STEPS;
 use super::request::{Expected, KvRequest};
 use crate::cluster::call::Answered;
@@ -14,7 +12,7 @@ use crate::cluster::config::Config;
 use crate::common::error::{Effect, Result};
 use crate::common::key_value::{Entry, Span};
 use crate::common::memory;
-use crate::net::grpc::message::PREFIX_LEN;
+use crate::net::grpc::message::{PREFIX_LEN, encode};
 use crate::types::kv::operation::{Action, Operation};
 use crate::types::kv::options::PutOptions;
 use crate::types::kv::range::Namespace;
@@ -25,9 +23,10 @@ use crate::v3::endpoint_attempt::decode_error;
 use crate::v3::features::Feature;
 use crate::v3::receipts::replay::LostParts;
 use crate::v3::wire::decode::DecodeError;
+use crate::v3::wire::encoded::{Encoded, EncodedTxn, without_prefix};
+use crate::v3::wire::messages::PutRequest;
 use crate::v3::wire::method;
 use crate::v3::wire::reader::{Field, Reader};
-use crate::v3::wire::writer::Writer;
 
 /// The calls that can share a transaction with others of their kind. Deletes stay apart from puts, which a full store refuses.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -96,11 +95,11 @@ impl KvRequest {
         nested_put: Option<&[u8]>,
         namespace: &Namespace,
     ) -> Result<KvRequest> {
-        let (field, part) = match kind {
-            KeyCall::Get | KeyCall::SerializableGet => (OP_RANGE, PartKind::Get),
-            KeyCall::Put => (OP_PUT, PartKind::Put),
-            KeyCall::Delete => (OP_DELETE_RANGE, PartKind::Delete),
-            KeyCall::TxnWithPut | KeyCall::TxnWithoutPut => (OP_TXN, PartKind::Txn),
+        let (operation, part): (fn(Bytes) -> Encoded, _) = match kind {
+            KeyCall::Get | KeyCall::SerializableGet => (Encoded::Range, PartKind::Get),
+            KeyCall::Put => (Encoded::Put, PartKind::Put),
+            KeyCall::Delete => (Encoded::DeleteRange, PartKind::Delete),
+            KeyCall::TxnWithPut | KeyCall::TxnWithoutPut => (Encoded::Txn, PartKind::Txn),
         };
         let mut request = KvRequest::empty(namespace);
         request.effect = if kind.is_write() { Effect::OneShotWrite } else { Effect::Read };
@@ -113,22 +112,14 @@ impl KvRequest {
         for _ in messages {
             request.outline.push(Step::Operation(Expected { kind: part, new_lease: None }))?;
         }
-        request.message = Writer::nested(&|writer| {
-            for message in messages {
-                writer.begin(SUCCESS)?;
-                writer.explicit_bytes(field, [message.get(PREFIX_LEN..).unwrap_or_default(), b""]);
-                writer.end();
-            }
-            // The quota of older servers overlooks nested puts. This one never runs, but makes a full store refuse them.
-            if let Some(key) = nested_put {
-                writer.begin(FAILURE)?;
-                writer.begin(OP_PUT)?;
-                writer.bytes(1, [key, b""]);
-                writer.end();
-                writer.end();
-            }
-            Ok(())
-        })?;
+        let operations = messages.iter().map(|message| operation(without_prefix(message)).into());
+        let mut txn = EncodedTxn { success: memory::collect(operations, "a request")?, ..EncodedTxn::default() };
+        // The quota of older servers overlooks nested puts. This one never runs, but makes a full store refuse them.
+        if let Some(key) = nested_put {
+            let put = PutRequest { key: memory::copy_bytes(key, "a key")?.into(), ..PutRequest::default() };
+            txn.failure.push(Encoded::Put(without_prefix(&encode(&put)?)).into());
+        }
+        request.message = encode(&txn)?;
         Ok(request)
     }
 

@@ -1,154 +1,191 @@
-//! Encodes the requests of the KV service from borrowed arguments. The field numbers are those of `v3/wire/etcd.proto`.
+//! Converts the arguments of the KV service to prost's messages, and encodes them.
 //!
 //! In a fenced transaction neither branch may run without the lock, which takes a second level. But the rights for
 //! nested writes take another request (see `v3/agreed_txn.rs`), so as much as possible stays at the first.
 
-use std::slice;
+use std::{mem, slice};
 
 use bytes::Bytes;
+use prost::Message;
 
-use super::decode::{OP_DELETE_RANGE, OP_PUT, OP_RANGE, OP_TXN};
 use super::leases::NewLease;
-use crate::common::error::Result;
-use crate::types::kv::operation::{Action, Operand, Operation};
+use crate::common::error::{Error, Result};
+use crate::common::memory;
+use crate::common::memory::SmallAllocations;
+use crate::common::status::Status;
+use crate::net::grpc::message::encode;
+use crate::types::kv::operation::{Action, Operand, Operation, Relation};
 use crate::types::kv::options::{Query, Sort, SortField};
 use crate::types::kv::range::Namespace;
 use crate::types::kv::txn::{MAX_OPERATIONS, Step, Txn, Visitor};
-use crate::v3::wire::writer::Writer;
+use crate::v3::wire::messages::compare::{CompareTarget, TargetUnion};
+use crate::v3::wire::messages::range_request::{SortOrder, SortTarget};
+use crate::v3::wire::messages::request_op::Request;
+use crate::v3::wire::messages::{Compare, DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest};
 
-/// More than the tags, lengths and numbers of any one operation take.
-const MAX_OVERHEAD: usize = 96;
+/// protobuf's own limit.
+const MAX_MESSAGE_LEN: usize = i32::MAX as usize;
 
-/// The fields of `TxnRequest`.
-const COMPARE: u64 = 1;
-pub const SUCCESS: u64 = 2;
-pub const FAILURE: u64 = 3;
+const WHAT: &str = "a request";
 
 /// Passes the steps of a transaction to a visitor, the same ones at each call.
 pub type Steps<'a> = &'a dyn Fn(Visitor<'_>) -> Result<()>;
 
 /// `leases` has one lease if the operation is a put with a TTL.
 pub fn single(operation: &Operation<'_>, namespace: &Namespace, leases: &[NewLease]) -> Result<Bytes> {
-    let keys = 2 * namespace.prefix().len() + operation.range.key.len() + operation.range.end.len();
-    let mut writer = Writer::flat(keys + operation.value.len() + MAX_OVERHEAD)?;
-    write_operation(&mut writer, operation, namespace, &mut leases.iter());
-    Ok(writer.finish())
-}
-
-pub fn compaction(revision: i64, physical: bool) -> Result<Bytes> {
-    let mut writer = Writer::flat(MAX_OVERHEAD)?;
-    writer.number(1, revision);
-    writer.number(2, physical);
-    Ok(writer.finish())
+    match Converter::new(namespace, leases).request(operation)? {
+        Request::RequestRange(get) => encode_within_limit(&get),
+        Request::RequestPut(put) => encode_within_limit(&put),
+        Request::RequestDeleteRange(delete) => encode_within_limit(&delete),
+        Request::RequestTxn(txn) => encode_within_limit(&txn),
+    }
 }
 
 /// `leases` has one lease for each put with a TTL, in the order of the steps.
 pub fn txn(steps: Steps<'_>, namespace: &Namespace, leases: &[NewLease]) -> Result<Bytes> {
-    Writer::nested(&|writer| {
-        let (mut branch, mut outer_branches, mut leases) = (SUCCESS, Vec::new(), leases.iter());
-        steps(&mut |step| {
-            match step {
-                Step::Operation(operation) => {
-                    let path: &[u64] = match operation.action {
-                        Action::Compare(..) => &[COMPARE],
-                        Action::Get(_) => &[branch, OP_RANGE],
-                        Action::Put(_) => &[branch, OP_PUT],
-                        Action::Delete { .. } => &[branch, OP_DELETE_RANGE],
-                    };
-                    path.iter().try_for_each(|field| writer.begin(*field))?;
-                    write_operation(writer, operation, namespace, &mut leases);
-                    path.iter().for_each(|_| writer.end());
-                }
-                Step::Else => branch = FAILURE,
-                Step::Begin => {
-                    writer.begin(branch)?;
-                    writer.begin(OP_TXN)?;
-                    outer_branches.push(std::mem::replace(&mut branch, SUCCESS));
-                }
-                Step::End => {
-                    writer.end();
-                    writer.end();
-                    branch = outer_branches.pop().unwrap_or(SUCCESS);
-                }
+    let mut converter = Converter::new(namespace, leases);
+    let mut current = UnfinishedTxn::default();
+    let mut outer = Vec::new();
+    steps(&mut |step| {
+        match step {
+            Step::Operation(operation @ Operation { action: Action::Compare(relation, operand), .. }) => {
+                memory::reserve(&mut current.txn.compare, 1, WHAT)?;
+                current.txn.compare.push(converter.comparison(operation, *relation, *operand)?);
             }
-            Ok(())
+            Step::Operation(operation) => current.add(converter.request(operation)?)?,
+            Step::Else => current.is_in_else = true,
+            Step::Begin => outer.push(mem::take(&mut current)),
+            Step::End => {
+                let nested = mem::replace(&mut current, outer.pop().unwrap_or_default());
+                current.add(Request::RequestTxn(nested.txn))?;
+            }
+        }
+        // A short list has spare room, so a step can take several elements.
+        converter.allocations.add(4 * size_of::<RequestOp>(), WHAT)
+    })?;
+    encode_within_limit(&current.txn)
+}
+
+fn encode_within_limit(message: &impl Message) -> Result<Bytes> {
+    check_length(message.encoded_len())?;
+    encode(message)
+}
+
+fn check_length(length: usize) -> Result<()> {
+    if length > MAX_MESSAGE_LEN {
+        let why = format!("is larger than the {MAX_MESSAGE_LEN} bytes that gRPC accepts; split it");
+        return Err(Error::invalid_argument("request", why));
+    }
+    Ok(())
+}
+
+#[derive(Default)]
+struct UnfinishedTxn {
+    txn: TxnRequest,
+    is_in_else: bool,
+}
+
+impl UnfinishedTxn {
+    fn add(&mut self, request: Request) -> Result<()> {
+        let branch = if self.is_in_else { &mut self.txn.failure } else { &mut self.txn.success };
+        memory::reserve(branch, 1, WHAT)?;
+        branch.push(RequestOp { request: Some(request) });
+        Ok(())
+    }
+}
+
+struct Converter<'a> {
+    namespace: &'a Namespace,
+    leases: slice::Iter<'a, NewLease>,
+    allocations: SmallAllocations,
+}
+
+impl<'a> Converter<'a> {
+    fn new(namespace: &'a Namespace, leases: &'a [NewLease]) -> Converter<'a> {
+        Converter { namespace, leases: leases.iter(), allocations: SmallAllocations::default() }
+    }
+
+    /// prost's messages own their bytes, so each argument is copied once.
+    fn copy(&mut self, [first, second]: [&[u8]; 2]) -> Result<Bytes> {
+        let length = first.len() + second.len();
+        check_length(length)?;
+        self.allocations.add(length, WHAT)?;
+        let mut copy = memory::vec_with_capacity(length, WHAT)?;
+        copy.extend_from_slice(first);
+        copy.extend_from_slice(second);
+        Ok(copy.into())
+    }
+
+    fn request(&mut self, Operation { action, range, value }: &Operation<'_>) -> Result<Request> {
+        let key = self.copy([self.namespace.prefix(), &range.key])?;
+        let range_end = self.copy(self.namespace.range_end(&range.end))?;
+        Ok(match *action {
+            Action::Get(query) => Request::RequestRange(range_request(key, range_end, &query)),
+            Action::Put(options) => {
+                let new_lease = options.ttl_seconds.and_then(|_| self.leases.next());
+                Request::RequestPut(PutRequest {
+                    key,
+                    value: self.copy([value, b""])?,
+                    lease: new_lease.map_or(options.lease, |lease| lease.id),
+                    prev_kv: options.prev_kv,
+                    ignore_value: options.ignore_value,
+                    ignore_lease: options.ignore_lease,
+                })
+            }
+            Action::Delete { prev_kv, .. } => {
+                Request::RequestDeleteRange(DeleteRangeRequest { key, range_end, prev_kv })
+            }
+            Action::Compare(..) => return Err(Error::new(Status::Internal, "a comparison is outside a transaction")),
         })
-    })
-}
+    }
 
-fn write_operation(
-    writer: &mut Writer,
-    operation: &Operation<'_>,
-    namespace: &Namespace,
-    leases: &mut slice::Iter<'_, NewLease>,
-) {
-    let key = [namespace.prefix(), &operation.range.key];
-    let range_end = namespace.range_end(&operation.range.end);
-    let value = [operation.value, b""];
-    match &operation.action {
-        Action::Get(query) => {
-            writer.bytes(1, key);
-            writer.bytes(2, range_end);
-            write_query(writer, query);
-        }
-        Action::Put(options) => {
-            let new_lease = options.ttl_seconds.and_then(|_| leases.next());
-            writer.bytes(1, key);
-            writer.bytes(2, value);
-            writer.number(3, new_lease.map_or(options.lease, |lease| lease.id));
-            writer.number(4, options.prev_kv);
-            writer.number(5, options.ignore_value);
-            writer.number(6, options.ignore_lease);
-        }
-        Action::Delete { prev_kv, .. } => {
-            writer.bytes(1, key);
-            writer.bytes(2, range_end);
-            writer.number(3, *prev_kv);
-        }
-        Action::Compare(relation, operand) => {
-            let (target, field, number) = match *operand {
-                Operand::Version(number) => (0, 4, Some(number)),
-                Operand::CreateRevision(number) | Operand::Fence(number) => (1, 5, Some(number)),
-                Operand::ModRevision(number) => (2, 6, Some(number)),
-                Operand::Value => (3, 7, None),
-                Operand::Lease(number) => (4, 8, Some(number)),
-            };
-            writer.number(1, *relation as i64);
-            writer.number(2, target);
-            let (key, range_end): ([&[u8]; 2], [&[u8]; 2]) = match operand {
-                Operand::Fence(_) => ([b"", &operation.range.key], [b"", &operation.range.end]),
-                _ => (key, range_end),
-            };
-            writer.bytes(3, key);
-            match number {
-                Some(number) => writer.explicit_number(field, number),
-                None => writer.explicit_bytes(field, value),
+    fn comparison(&mut self, operation: &Operation<'_>, relation: Relation, operand: Operand) -> Result<Compare> {
+        let (target, union) = match operand {
+            Operand::Version(number) => (CompareTarget::Version, TargetUnion::Version(number)),
+            Operand::CreateRevision(number) | Operand::Fence(number) => {
+                (CompareTarget::Create, TargetUnion::CreateRevision(number))
             }
-            writer.bytes(64, range_end);
-        }
+            Operand::ModRevision(number) => (CompareTarget::Mod, TargetUnion::ModRevision(number)),
+            Operand::Value => (CompareTarget::Value, TargetUnion::Value(self.copy([operation.value, b""])?)),
+            Operand::Lease(number) => (CompareTarget::Lease, TargetUnion::Lease(number)),
+        };
+        let range = &operation.range;
+        let (key, range_end): ([&[u8]; 2], [&[u8]; 2]) = match operand {
+            Operand::Fence(_) => ([b"", &range.key], [b"", &range.end]),
+            _ => ([self.namespace.prefix(), &range.key], self.namespace.range_end(&range.end)),
+        };
+        Ok(Compare {
+            result: relation as i32,
+            target: target.into(),
+            key: self.copy(key)?,
+            range_end: self.copy(range_end)?,
+            target_union: Some(union),
+        })
     }
 }
 
-fn write_query(writer: &mut Writer, query: &Query) {
-    const ASCEND: i64 = 1;
-    const DESCEND: i64 = 2;
-    writer.number(3, query.limit);
-    writer.number(4, query.revision);
-    match query.sort {
+fn range_request(key: Bytes, range_end: Bytes, query: &Query) -> RangeRequest {
+    let (sort_order, sort_target) = match query.sort {
         // Keys ascend anyway, and an explicit order makes etcd read the whole range despite a limit.
-        None | Some(Sort { field: SortField::Key, descending: false }) => {}
-        Some(Sort { field, descending }) => {
-            writer.number(5, if descending { DESCEND } else { ASCEND });
-            writer.number(6, field as i64);
-        }
+        None | Some(Sort { field: SortField::Key, descending: false }) => (SortOrder::None, SortTarget::Key.into()),
+        Some(Sort { field, descending: false }) => (SortOrder::Ascend, field as i32),
+        Some(Sort { field, descending: true }) => (SortOrder::Descend, field as i32),
+    };
+    RangeRequest {
+        key,
+        range_end,
+        limit: query.limit,
+        revision: query.revision,
+        sort_order: sort_order.into(),
+        sort_target,
+        serializable: query.serializable,
+        keys_only: query.keys_only,
+        count_only: query.count_only,
+        min_mod_revision: query.mod_revisions.min,
+        max_mod_revision: query.mod_revisions.max,
+        min_create_revision: query.create_revisions.min,
+        max_create_revision: query.create_revisions.max,
     }
-    writer.number(7, query.serializable);
-    writer.number(8, query.keys_only);
-    writer.number(9, query.count_only);
-    writer.number(10, query.mod_revisions.min);
-    writer.number(11, query.mod_revisions.max);
-    writer.number(12, query.create_revisions.min);
-    writer.number(13, query.create_revisions.max);
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -1,19 +1,12 @@
-//! Random requests have the same bytes as with prost.
+//! Random arguments end up in the right fields of prost's messages.
 
 use fastrand::Rng;
 
 use super::*;
-use crate::net::grpc::message::encode as with_prost;
-use crate::types::kv::operation::Relation;
 use crate::types::kv::options::{PutOptions, Revisions};
 use crate::types::kv::range::{KeyRange, RangeEnd};
-use crate::types::kv::txn::Txn;
-use crate::v3::wire::messages::compare::{CompareResult, CompareTarget, TargetUnion};
-use crate::v3::wire::messages::range_request::{SortOrder, SortTarget};
-use crate::v3::wire::messages::request_op::Request;
-use crate::v3::wire::messages::{
-    CompactionRequest, Compare, DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest,
-};
+use crate::types::kv::txn::{MAX_NESTING, Txn};
+use crate::v3::wire::messages::compare::CompareResult;
 
 /// Makes the same request in our types and in prost's.
 struct Generator {
@@ -155,37 +148,41 @@ impl Generator {
 }
 
 #[test]
-fn an_operation_is_encoded_as_by_prost() {
+fn an_operation_has_all_its_arguments() {
     for seed in 0..2000 {
         let mut ours = Bytes::new();
         let request =
             Generator::new(seed).operation(|operation, namespace| ours = single(operation, namespace, &[]).unwrap());
         let expected = match request {
-            Request::RequestRange(request) => with_prost(&request),
-            Request::RequestPut(request) => with_prost(&request),
-            Request::RequestDeleteRange(request) => with_prost(&request),
-            Request::RequestTxn(request) => with_prost(&request),
+            Request::RequestRange(request) => encode(&request),
+            Request::RequestPut(request) => encode(&request),
+            Request::RequestDeleteRange(request) => encode(&request),
+            Request::RequestTxn(request) => encode(&request),
         };
         assert!(ours == expected.unwrap(), "seed {seed}");
     }
 }
 
 #[test]
-fn a_transaction_is_encoded_as_by_prost() {
+fn a_transaction_has_all_its_steps() {
     for seed in 0..1000 {
         let mut generator = Generator::new(seed);
         let (ours, expected) = generator.txn(3);
         let ours = txn(&|visitor| ours.visit(visitor), &generator.namespace, &[]).unwrap();
-        assert!(ours == with_prost(&expected).unwrap(), "seed {seed}");
+        assert!(ours == encode(&expected).unwrap(), "seed {seed}");
     }
 }
 
 #[test]
-fn a_compaction_is_encoded_as_by_prost() {
-    for (revision, physical) in [(0, false), (1, true), (i64::MAX, false)] {
-        assert_eq!(
-            compaction(revision, physical).unwrap(),
-            with_prost(&CompactionRequest { revision, physical }).unwrap()
-        );
+fn the_deepest_transaction_is_encoded_on_a_small_stack() {
+    let mut deepest = Txn::default();
+    deepest.add(&Operation::put(b"key", b"value", None).unwrap()).unwrap();
+    for _ in 0..MAX_NESTING {
+        let nested = mem::take(&mut deepest);
+        deepest.add_nested(&nested).unwrap();
     }
+    let encode = move || txn(&|visitor| deepest.visit(visitor), &Namespace::default(), &[]);
+    // The stack of a thread in musl.
+    let thread = std::thread::Builder::new().stack_size(128 << 10).spawn(encode);
+    assert!(thread.unwrap().join().unwrap().unwrap().ends_with(b"value"));
 }

@@ -2,9 +2,9 @@
 //!
 //! Main types: `KvRequest` (a call, encoded once, and what its response must look like) and `Decoder`.
 //!
-//! Start reading at `request.rs`, then `call.rs`, which runs a request. `encode.rs` and `decode.rs` map the messages to
-//! the protobuf fields of `wire/writer.rs` and `wire/reader.rs`. They replace prost here, which would copy each
-//! argument and count a reference for each key and value. `leases.rs` grants and revokes the leases of puts with a TTL.
+//! Start reading at `request.rs`, then `call.rs`, which runs a request. `encode.rs` fills in prost's messages.
+//! `decode.rs` reads responses with `wire/reader.rs`, because prost would count a reference for each key and value.
+//! `leases.rs` grants and revokes the leases of puts with a TTL.
 //! `receipt.rs` sends a write through `v3/receipts`. `combined.rs` makes the transactions of `v3/batch`, and
 //! `footprint.rs` tells which transactions can be nested in one. `replacement.rs` splits a delete that would make etcd
 //! lose a key. `guarded.rs` has the writes that can be sent again without a receipt.

@@ -11,6 +11,7 @@ use super::replacement::{Split, is_delete_without_end};
 use crate::common::error::{Effect, Error, Result};
 use crate::common::memory;
 use crate::common::status::Status;
+use crate::net::grpc::message;
 use crate::types::kv::KvCall;
 use crate::types::kv::operation::{Action, Operand, Operation, Relation};
 use crate::types::kv::options::{PutOptions, Query};
@@ -20,6 +21,7 @@ use crate::types::kv::txn::{Fence, Step, Txn, Visitor};
 use crate::v3::features::Feature;
 use crate::v3::read_set::ReadSet;
 use crate::v3::receipts::write::Write;
+use crate::v3::wire::messages::CompactionRequest;
 
 /// How the request differs from what the caller asked for. The response is converted back.
 #[derive(Clone, Copy)]
@@ -122,7 +124,7 @@ impl KvRequest {
             KvCall::Compact { revision, physical } => {
                 (request.kind, request.effect, request.is_serializable) =
                     (PartKind::Compact, Effect::OneShotWrite, false);
-                encode::compaction(*revision, *physical)
+                message::encode(&CompactionRequest { revision: *revision, physical: *physical })
             }
         }?;
         if request.may_be_replacement

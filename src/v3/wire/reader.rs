@@ -3,9 +3,9 @@
 use crate::common::key_value::Span;
 
 /// The wire types.
-pub(super) const VARINT: u64 = 0;
+const VARINT: u64 = 0;
 const FIXED_64: u64 = 1;
-pub(super) const DELIMITED: u64 = 2;
+const DELIMITED: u64 = 2;
 const FIXED_32: u64 = 5;
 
 /// The content of a field.
