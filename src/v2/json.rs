@@ -1,8 +1,7 @@
 //! JSON. It is written exactly as by Go's `encoding/json`.
 //!
 //! It is read in place: serde_json checks a document and finds its values, which stay raw text until they are asked
-//! for. Only the unescaping of strings is ours, because serde_json's buffer for it aborts the process if it cannot
-//! grow.
+//! for. serde_json unescapes a long string in pieces, because its buffer aborts the process if it cannot grow.
 
 use std::iter;
 
@@ -16,6 +15,12 @@ use crate::common::status::Status;
 
 /// Maximum nesting of objects and lists. etcd uses four levels, and serde_json has no limit within a raw value.
 const MAX_DEPTH: usize = 128;
+
+/// So much of a string is unescaped at once. serde_json's buffer can take twice that, and is still a small allocation.
+const MAX_PIECE_LEN: usize = memory::LARGE / 4;
+
+/// The length of a surrogate pair.
+const MAX_ESCAPE_LEN: usize = 12;
 
 /// Why a value could not be read.
 #[derive(Debug)]
@@ -78,15 +83,13 @@ impl<'a> Deserialize<'a> for Value<'a> {
     }
 }
 
-/// Returns None if the document is not valid JSON.
+/// Returns None if the document is not valid JSON. Half of a surrogate pair is noticed only when its string is read.
 pub fn parse(document: &[u8]) -> Option<Value<'_>> {
     let mut nesting = Nesting::default();
     if document.iter().filter_map(|byte| nesting.depth_after(*byte)).any(|depth| depth > MAX_DEPTH) {
         return None;
     }
-    let value: Value<'_> = serde_json::from_slice(document).ok()?;
-    // In a raw value, serde_json accepts half of a surrogate pair.
-    unescape(value.0, |_| Ok(())).is_ok().then_some(value)
+    serde_json::from_slice(document).ok()
 }
 
 impl<'a> Value<'a> {
@@ -157,7 +160,7 @@ impl<'a> Value<'a> {
         Ok(text)
     }
 
-    /// Passes the text of a string to `append` in pieces, and allocates nothing.
+    /// Passes the text of a string to `append` in pieces, and makes no large allocation.
     pub fn text_in_pieces(self, append: impl FnMut(Piece<'_>) -> Result<()>) -> ReadResult<()> {
         unescape(self.escaped_text()?, append)
     }
@@ -184,37 +187,33 @@ impl<'a> Value<'a> {
 }
 
 fn unescape(mut rest: &str, mut append: impl FnMut(Piece<'_>) -> Result<()>) -> ReadResult<()> {
-    while let Some((plain, escape)) = rest.split_once('\\') {
-        let (character, tail) = split_escape(escape).ok_or(ReadError::Missing)?;
-        let mut encoded = [0; 4];
-        let escaped = match character {
-            char::REPLACEMENT_CHARACTER => Piece::InvalidByte,
-            _ => Piece::Text(character.encode_utf8(&mut encoded)),
-        };
-        append(Piece::Text(plain)).and_then(|()| append(escaped)).map_err(ReadError::Failed)?;
+    let mut append = |piece: Piece<'_>| append(piece).map_err(ReadError::Failed);
+    while let Some((plain, escaped)) = rest.find('\\').and_then(|start| rest.split_at_checked(start)) {
+        append(Piece::Text(plain))?;
+        let (text, tail) = unescape_piece(escaped).ok_or(ReadError::Missing)?;
+        for (index, valid) in text.split(char::REPLACEMENT_CHARACTER).enumerate() {
+            if index > 0 {
+                append(Piece::InvalidByte)?;
+            }
+            append(Piece::Text(valid))?;
+        }
         rest = tail;
     }
-    append(Piece::Text(rest)).map_err(ReadError::Failed)
+    append(Piece::Text(rest))
 }
 
-/// Decodes what follows a backslash, and returns the rest too. None for half of a surrogate pair.
-fn split_escape(text: &str) -> Option<(char, &str)> {
-    let mut rest = text.chars();
-    let character = match rest.next()? {
-        'b' => '\u{8}',
-        'f' => '\u{c}',
-        'n' => '\n',
-        'r' => '\r',
-        't' => '\t',
-        'u' => {
-            let unit = |start: usize| u16::from_str_radix(text.get(start..start + 4)?, 16).ok();
-            let second = (text.get(5..7) == Some("\\u")).then(|| unit(7)).flatten();
-            let character = char::decode_utf16(iter::once(unit(1)?).chain(second)).next()?.ok()?;
-            return Some((character, text.get(6 * character.len_utf16() - 1..)?));
-        }
-        itself => itself,
-    };
-    Some((character, rest.as_str()))
+/// Unescapes the start of `escaped`, and returns the rest too. None for half of a surrogate pair.
+fn unescape_piece(escaped: &str) -> Option<(String, &str)> {
+    // The piece ends before a real U+FFFD, so that each one in the result stems from an escape.
+    let replacement =
+        escaped.as_bytes().windows(3).take(MAX_PIECE_LEN).position(|bytes| bytes == "\u{fffd}".as_bytes());
+    let limit = replacement.unwrap_or(escaped.len().min(MAX_PIECE_LEN));
+    // serde_json refuses a piece that ends within an escape, so a shorter one is tried.
+    (1..=limit).rev().take(MAX_ESCAPE_LEN).find_map(|length| {
+        let (piece, rest) = escaped.split_at_checked(length)?;
+        let text = serde_json::from_str(&format!("\"{piece}\"")).ok()?;
+        Some((text, rest))
+    })
 }
 
 /// Counts the open brackets of JSON that may be incomplete or invalid.
@@ -327,13 +326,15 @@ mod tests {
     }
 
     #[test]
-    fn any_two_escapes_mean_what_they_mean_to_serde_json() {
+    fn any_two_escapes_mean_the_same_wherever_a_piece_ends() {
         let pieces = r#"\" \\ \/ \b \f \n \r \t \u0000 \u00E9 \uffff \ud83d \ude00 \udbff \u+041 \u12 \x u0041 é"#;
         for first in pieces.split(' ') {
             for second in pieces.split(' ') {
-                let string = format!("\"{first}{second}\"");
-                let text = parse(string.as_bytes()).map(|value| value.text().expect("a text"));
-                assert_eq!(text, serde_json::from_str(&string).ok(), "{string}");
+                for room in 0..=MAX_ESCAPE_LEN {
+                    let string = format!("\"\\n{}{first}{second}\"", "x".repeat(MAX_PIECE_LEN - 2 - room));
+                    let text = parse(string.as_bytes()).and_then(|value| value.text().ok());
+                    assert!(text == serde_json::from_str(&string).ok(), "{first}{second} with room for {room} bytes");
+                }
             }
         }
     }
@@ -345,10 +346,12 @@ mod tests {
             let other = serde_json::from_slice::<serde_json::Value>(document);
             assert_eq!(parse(document).is_some(), other.is_ok(), "{}", String::from_utf8_lossy(document));
         };
-        for offset in 0..DOCUMENT.len() {
-            is_same(&DOCUMENT.as_bytes()[..offset]);
+        // Half of a surrogate pair does not make a raw value invalid.
+        let document = DOCUMENT.replace(r"\ud83d\ude00", "");
+        for offset in 0..document.len() {
+            is_same(&document.as_bytes()[..offset]);
             for byte in b" \"\\,:{}[]0e-.tu\x01\xff" {
-                let mut changed = DOCUMENT.as_bytes().to_vec();
+                let mut changed = document.as_bytes().to_vec();
                 changed[offset] = *byte;
                 is_same(&changed);
                 changed.insert(offset, *byte);

@@ -1,4 +1,4 @@
-//! Parses the body of a keys response straight into a `Builder`, in one pass and without an allocation per string.
+//! Parses the body of a keys response straight into a `Builder`, in one pass. Only a string with escapes needs allocations.
 
 use std::fmt;
 
@@ -63,7 +63,7 @@ pub(super) fn parse(body: &Bytes) -> Result<Parsed, ParseError> {
 
 fn parse_text(text: &str, is_deep: bool) -> Result<Parsed, ParseError> {
     let builder = Builder::for_document(text.len()).map_err(ParseError::Failed)?;
-    // serde_json unescapes any string but a key, value or action into its own buffer, which grows to the longest one.
+    // Only a key, value or action is unescaped in pieces. serde_json's buffer grows to the longest other string.
     if text.len() > memory::LARGE && text.contains('\\') {
         memory::check_available(longest_other_string(text).saturating_mul(2), "an answer with escapes")
             .map_err(ParseError::Failed)?;

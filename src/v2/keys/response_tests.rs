@@ -35,8 +35,12 @@ fn a_node_with_everything_is_read() {
 
 #[test]
 fn only_the_escape_of_an_invalid_byte_is_an_unknown_byte() {
-    let cases: [(&str, &[u8]); 3] =
-        [(r"a\ufffd\ufffdb", b"a\xff\xffb"), ("\u{fffd}", "\u{fffd}".as_bytes()), (r"\\ufffd", br"\ufffd")];
+    let cases: [(&str, &[u8]); 4] = [
+        (r"a\ufffd\ufffdb", b"a\xff\xffb"),
+        ("\u{fffd}", "\u{fffd}".as_bytes()),
+        (r"\\ufffd", br"\ufffd"),
+        ("\\ufffd\u{fffd}\\n", b"\xff\xef\xbf\xbd\n"),
+    ];
     for (sent, expected) in cases {
         let body = format!(r#"{{"action":"get","node":{{"key":"/a","value":"{sent}"}}}}"#);
         let decoded = decode_body(&http_response(200, &[], &body), "http://h", Effect::Read).expect("decoded");
