@@ -5,19 +5,20 @@
 use std::fs::File;
 use std::io::Write;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::{fs, io, path};
 
 use ring::digest;
-use tokio::sync::mpsc;
-use tokio::task::coop;
+use tokio::sync::{Mutex, mpsc};
 
 use super::Client;
 use super::dispatcher::Dispatcher;
 use crate::common::error::{Error, Result};
 use crate::common::random;
 use crate::common::status::Status;
+use crate::rt::callback;
 use crate::rt::context::Context;
-use crate::rt::{callback, park};
+use crate::rt::runtime::Limit;
 use crate::v3::snapshot::{Received, Snapshot};
 
 /// How far the transfer may be ahead of the disk. etcd's chunks have 32 KiB.
@@ -25,6 +26,8 @@ const MAX_QUEUED_CHUNKS: usize = 32;
 
 /// Takes the bytes received and the bytes that remain.
 type OnProgress<'a> = &'a dyn Fn(u64, u64);
+
+type Queue = Arc<Mutex<mpsc::Receiver<Received>>>;
 
 impl Client {
     pub fn snapshot(
@@ -37,23 +40,18 @@ impl Client {
         callback::check_may_block()?;
         let _running = self.enter()?;
         let file = SnapshotFile::create(path)?;
-        let (context, (sender, mut queue)) = (Context::new(context), mpsc::channel(MAX_QUEUED_CHUNKS));
+        let (context, (sender, queue)) = (Context::new(context), mpsc::channel(MAX_QUEUED_CHUNKS));
+        let queue = &Arc::new(Mutex::new(queue));
         self.spawn(|pool| receive(self.dispatcher(pool, Some(context.clone())), endpoint, sender))?;
-        let saved = self.save(&mut queue, file, &context, progress);
+        let saved = self.save(queue, file, &context, progress);
         // The task can end only when the queue has room for its result.
         context.cancel();
-        while next(&mut queue).is_some() {}
+        while let Ok(Some(_)) = self.next_received(queue, &context) {}
         saved
     }
 
-    fn save(
-        &self,
-        queue: &mut mpsc::Receiver<Received>,
-        mut file: SnapshotFile,
-        context: &Context,
-        progress: OnProgress<'_>,
-    ) -> Result<()> {
-        while let Some(received) = next(queue) {
+    fn save(&self, queue: &Queue, mut file: SnapshotFile, context: &Context, progress: OnProgress<'_>) -> Result<()> {
+        while let Some(received) = self.next_received(queue, context)? {
             match received {
                 Received::Chunk { bytes, remaining } => {
                     file.append(&bytes)?;
@@ -74,6 +72,14 @@ impl Client {
         self.poison().check()?;
         Err(Error::new(Status::Panic, "the task that receives the snapshot has panicked"))
     }
+
+    /// Waits as a call does, and so returns even if the background thread stands still.
+    fn next_received(&self, queue: &Queue, context: &Context) -> Result<Option<Received>> {
+        let queue = queue.clone();
+        let receiving = Box::pin(async move { queue.lock().await.recv().await });
+        let limit = Limit { context: Some(context), deadline: context.deadline() };
+        self.runtime.run(receiving, limit).map_err(Error::not_applied)
+    }
 }
 
 async fn receive(dispatcher: Dispatcher, endpoint: String, queue: mpsc::Sender<Received>) {
@@ -82,11 +88,6 @@ async fn receive(dispatcher: Dispatcher, endpoint: String, queue: mpsc::Sender<R
         Err(error) => Err(error),
     };
     drop(queue.send(Received::End(result)).await);
-}
-
-fn next(queue: &mut mpsc::Receiver<Received>) -> Option<Received> {
-    // Inside a task of a Rust host, tokio would stop waking this thread once that task's budget is spent.
-    park::wait_until(coop::unconstrained(queue.recv()), None).flatten()
 }
 
 /// A snapshot ends with the SHA-256 of everything before it. etcd's restore expects it in the file too.
