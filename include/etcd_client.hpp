@@ -2500,7 +2500,7 @@ public:
     }
     config&& max_mirror_age(duration time) && { return std::move(max_mirror_age(time)); }
 
-    /// The library that carries requests over v2. hyper takes less processor time and fewer descriptors. Default: reqwest.
+    /// The library that carries requests over v2. hyper takes less processor time. Default: reqwest.
     config& v2_transport(std::string_view text) &
     {
         return set_as("etcd_config_set", "v2_transport", text);

@@ -180,7 +180,7 @@ impl Client {
         // Permits exist to save descriptors, of which calls over gRPC need none of their own.
         let needs_permit =
             matches!(call.admission, Admission::Queued(Queue::General(_))) && self.protocol() != Protocol::V3;
-        let pool = if needs_permit { self.pool.clone() } else { self.pool.unbounded() };
+        let pool = if needs_permit { self.pool_for_blocking_calls.clone() } else { self.pool.unbounded() };
         let is_write = call.is_write;
         let running = call.begin(self.dispatcher(pool, context.clone()));
         let result = self.runtime.run(running, Limit { context: context.as_ref(), deadline });

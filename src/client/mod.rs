@@ -55,6 +55,7 @@ use crate::common::log::Level;
 use crate::common::metrics::Metrics;
 use crate::common::secrets::Credentials;
 use crate::common::status::Status;
+use crate::net::http::carrier::Carrier;
 use crate::net::pool::Pool;
 use crate::rt::callback::thread::CallbackThread;
 use crate::rt::context::Context;
@@ -68,6 +69,8 @@ pub struct Client {
     pub cluster: Arc<Cluster>,
     pub state: Arc<CallState>,
     pool: Arc<Pool>,
+    /// The same connections.
+    pool_for_blocking_calls: Arc<Pool>,
     runtime: Runtime,
     running: Arc<WaitGroup>,
     callbacks: Arc<CallbackThread>,
@@ -84,12 +87,14 @@ impl Client {
         let state = Arc::new(CallState::default());
         let probe = MemberProbe { v2_keys: Default::default(), v3: state.v3.clone() };
         let cluster = Cluster::new(config, Box::new(probe))?;
+        let pool = Pool::of_client();
         Ok(Client {
             needs_balancing: AtomicBool::new(cluster.config.selection_mode == SelectionMode::Balanced),
+            runtime: Runtime::new(cluster.config.v2_transport == Carrier::Reqwest),
             cluster: Arc::new(cluster),
             state,
-            pool: Pool::of_client(),
-            runtime: Runtime::default(),
+            pool_for_blocking_calls: pool.for_blocking_calls(),
+            pool,
             running: Arc::default(),
             callbacks: Arc::default(),
             auto_sync: AutoSync::default(),

@@ -10,8 +10,10 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use super::url::Origin;
 use crate::common::mutex::Mutex;
 
-/// With three members, that leaves room in a process that is limited to 1024 descriptors.
+/// For asynchronous calls and background work, and for blocking calls. With three members, both together leave room in a
+/// process that is limited to 1024 descriptors.
 pub const PERMITS_PER_ORIGIN: usize = 64;
+pub const BLOCKING_PERMITS_PER_ORIGIN: usize = 128;
 
 /// Redirects can add any number of origins, so unused entries are dropped once the map is larger than this.
 const MAX_UNUSED_ORIGINS: usize = 64;

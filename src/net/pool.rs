@@ -11,15 +11,15 @@ use super::http::carrier::Carrier;
 use super::http::connection::Connection;
 use super::idle::IdleHttp1;
 use super::message::Target;
-use super::permits::{Permit, PermitShare, Permits};
+use super::permits::{BLOCKING_PERMITS_PER_ORIGIN, Permit, PermitShare, Permits};
 use super::url::Origin;
 use crate::common::mutex::Mutex;
 use crate::rt::clock;
 
 pub struct Pool {
     inner: Arc<Inner>,
-    /// Whether requests wait for a permit.
-    is_bounded: bool,
+    /// Those that requests wait for, if any.
+    permits: Option<Arc<Permits>>,
     /// Made once, because every native asynchronous call needs it.
     unbounded: OnceLock<Arc<Pool>>,
 }
@@ -28,7 +28,8 @@ pub struct Pool {
 struct Inner {
     http1: Arc<IdleHttp1>,
     channels: Channels,
-    permits: Permits,
+    /// Of asynchronous calls and background work.
+    permits: Arc<Permits>,
     connects: AtomicU64,
     /// The origins to which a connection is opening whose call has ended. None if the pool wants no such connections.
     orphans: Option<Mutex<Vec<Arc<Origin>>>>,
@@ -48,31 +49,36 @@ impl Drop for OrphanPlace<'_> {
 impl Pool {
     pub fn of_client() -> Arc<Pool> {
         let inner = Arc::new(Inner { orphans: Some(Mutex::default()), ..Inner::default() });
-        Arc::new(Pool { inner, is_bounded: true, unbounded: OnceLock::new() })
+        Arc::new(Pool { permits: Some(inner.permits.clone()), inner, unbounded: OnceLock::new() })
     }
 
     /// For a task that needs connections of its own.
     pub fn separate() -> Arc<Pool> {
-        Arc::new(Pool { inner: Arc::default(), is_bounded: false, unbounded: OnceLock::new() })
+        Arc::new(Pool { inner: Arc::default(), permits: None, unbounded: OnceLock::new() })
     }
 
     /// Returns a view of this pool whose requests need no permit. It is for long-lived requests, and for the checks that
     /// detect a stopped member.
     pub fn unbounded(&self) -> Arc<Pool> {
-        self.unbounded.get_or_init(|| self.view(false)).clone()
+        self.unbounded.get_or_init(|| self.view(None)).clone()
     }
 
     /// Returns a view of this pool whose requests wait for a permit.
     pub fn bounded(&self) -> Arc<Pool> {
-        self.view(true)
+        self.view(Some(self.inner.permits.clone()))
     }
 
-    fn view(&self, is_bounded: bool) -> Arc<Pool> {
-        Arc::new(Pool { inner: self.inner.clone(), is_bounded, unbounded: OnceLock::new() })
+    /// Returns a view with permits of its own, so that no amount of other work holds up a blocking call.
+    pub fn for_blocking_calls(&self) -> Arc<Pool> {
+        self.view(Some(Arc::new(Permits::new(BLOCKING_PERMITS_PER_ORIGIN))))
+    }
+
+    fn view(&self, permits: Option<Arc<Permits>>) -> Arc<Pool> {
+        Arc::new(Pool { inner: self.inner.clone(), permits, unbounded: OnceLock::new() })
     }
 
     pub fn is_bounded(&self) -> bool {
-        self.is_bounded
+        self.permits.is_some()
     }
 
     /// How often a request has needed a new connection.
@@ -86,7 +92,7 @@ impl Pool {
 
     /// Waits for a permit at `origin`.
     pub async fn permit(&self, origin: &Arc<Origin>) -> Option<Permit> {
-        self.inner.permits.take(origin).await
+        self.permits.as_ref()?.take(origin).await
     }
 
     /// Registers a bulk reader, which could use all permits of `origin` and must share them with other readers.

@@ -36,12 +36,14 @@ const SPAWN_BATCH: usize = 48;
 /// How long a caller whose context has ended waits for a runtime that runs no task.
 const GRACE: Duration = Duration::from_millis(250);
 
-#[derive(Default)]
+#[cfg_attr(test, derive(Default))]
 pub struct Runtime(Arc<Shared>);
 
 #[derive(Default)]
 struct Shared {
     inbox: Arc<Inbox>,
+    /// Whether a task may write to a socket in a way that raises SIGPIPE.
+    raises_sigpipe: bool,
     state: Mutex<State>,
     /// How many callers are in `turn`.
     turning: AtomicUsize,
@@ -73,6 +75,10 @@ pub struct Limit<'a> {
 }
 
 impl Runtime {
+    pub fn new(raises_sigpipe: bool) -> Runtime {
+        Runtime(Arc::new(Shared { raises_sigpipe, ..Shared::default() }))
+    }
+
     /// Runs a call as a task, and blocks until it ends. If it has begun and has no output, the error's outcome is
     /// `MaybeApplied`.
     pub fn run<T: Send + 'static>(&self, call: BoxFuture<'static, T>, limit: Limit<'_>) -> Result<T> {
@@ -112,7 +118,8 @@ impl Runtime {
             !shared.is_on_thread.load(Ordering::Acquire)
                 && first(pin!(ended), thread_has_begun).await == First::Left(())
         };
-        let has_ended = sigpipe::suppressed(|| shared.block_on(&tokio, running));
+        let turn = || shared.block_on(&tokio, running);
+        let has_ended = if shared.raises_sigpipe { sigpipe::suppressed(turn) } else { turn() };
         shared.turning.fetch_sub(1, Ordering::Relaxed);
         Ok(has_ended)
     }
@@ -245,7 +252,7 @@ impl Shared {
         let thread = state.thread.clone();
         let tokio = state.tokio.take();
         drop(state);
-        sigpipe::suppressed(|| drop(tokio));
+        drop(tokio);
         self.stop.cancel();
         thread
     }

@@ -174,7 +174,7 @@ fn sixteen_threads_share_a_client(protocol: Protocol) {
 }
 
 #[on_both_protocols]
-fn more_calls_than_places_all_wait_and_all_come_back(protocol: Protocol) {
+fn a_hundred_calls_all_wait_and_all_come_back(protocol: Protocol) {
     let silent = protocol.member(IsSilent);
     let client = protocol.client_of([&silent]);
     let context = Context::new();
@@ -182,18 +182,15 @@ fn more_calls_than_places_all_wait_and_all_come_back(protocol: Protocol) {
         let calls: Vec<_> = (0..100)
             .map(|_| scope.spawn(|| client.get_with(Some(&context), "/k", &Get::default()).expect_err("cancelled")))
             .collect();
-        // Over v2, the others wait for a place.
-        silent.wait_for_calls(64);
+        silent.wait_for_calls(100);
         context.cancel();
         assert!(calls.into_iter().all(|call| call.join().expect("it returns").status == ETCD_ERR_CANCELED));
     });
     if protocol == Protocol::V3 {
         // A cancelled call ends only its stream, unless the connection has been silent for a while.
         drop(client);
-        return silent.wait_for_ended(silent.connections());
     }
-    // A connection that was still opening is kept for the next call.
-    silent.wait_for_ended(silent.calls());
+    silent.wait_for_ended(silent.connections());
 }
 
 /// Answers the first request with a large body, followed by a second response.

@@ -12,6 +12,7 @@ mod auth;
 mod auto_sync;
 mod broken_connections;
 mod carriers;
+mod connection_life;
 mod connections;
 mod contexts;
 mod credentials;

@@ -198,7 +198,7 @@ fn processor_time() -> Duration {
     Duration::new(time.tv_sec.try_into().expect("positive"), time.tv_nsec.try_into().expect("positive"))
 }
 
-// Over v2 an endpoint has 64 places, and a later call waits for its turn.
+// Over v2 an endpoint has 128 places, and a later call waits for its turn.
 #[on_both_protocols]
 fn more_calls_than_places_wait_for_one(protocol: Protocol) {
     if etcd_test_harness::skips_with_futures("the places of blocking calls") {
@@ -211,12 +211,12 @@ fn more_calls_than_places_wait_for_one(protocol: Protocol) {
     thread::scope(|scope| {
         let call = || client.get_with(Some(&context), "/k", &Get::default()).map(drop);
         let calls: Vec<_> = (0..200).map(|_| scope.spawn(call)).collect();
-        member.wait_for_calls(if protocol == Protocol::V2 { 64 } else { 200 });
+        member.wait_for_calls(if protocol == Protocol::V2 { 128 } else { 200 });
         gate.open();
         calls.into_iter().for_each(|call| call.join().expect("it returns").expect("an answer"));
     });
     assert_eq!(member.calls(), 200);
-    assert!(protocol == Protocol::V3 || member.connections() <= 64, "{} connections", member.connections());
+    assert!(protocol == Protocol::V3 || member.connections() <= 128, "{} connections", member.connections());
 }
 
 #[test]
@@ -230,8 +230,8 @@ fn a_call_that_waits_for_a_place_can_be_cancelled_and_has_sent_nothing() {
     let (busy, waiting) = (Context::new(), Context::new());
     let call = |context| client.get_with(Some(context), "/k", &Get::default()).expect_err("ended");
     thread::scope(|scope| {
-        let calls: Vec<_> = (0..64).map(|_| scope.spawn(|| call(&busy))).collect();
-        silent.wait_for_calls(64);
+        let calls: Vec<_> = (0..128).map(|_| scope.spawn(|| call(&busy))).collect();
+        silent.wait_for_calls(128);
         let late = client.create_with(Some(&Context::with_timeout_ms(50)), "/k", "v").expect_err("late");
         assert_eq!((late.status, late.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_NOT_APPLIED));
         let cancelled = scope.spawn(|| client.create_with(Some(&waiting), "/k", "v").expect_err("cancelled"));
@@ -241,7 +241,7 @@ fn a_call_that_waits_for_a_place_can_be_cancelled_and_has_sent_nothing() {
         busy.cancel();
         assert!(calls.into_iter().all(|call| call.join().expect("it returns").status == ETCD_ERR_CANCELED));
     });
-    assert_eq!(silent.calls(), 64);
+    assert_eq!(silent.calls(), 128);
 }
 
 // Each of them ends in its own time, and what has ended asks for nothing more.
@@ -256,7 +256,7 @@ fn a_crowd_of_asynchronous_calls_that_nobody_answers_sends_no_more_than_it_has_p
     assert!(failures.iter().all(|failure| failure.status == ETCD_ERR_DEADLINE_EXCEEDED), "{failures:?}");
     let waited = failures.iter().filter(|failure| failure.message.contains("nothing was sent")).count();
     assert!(waited >= 2000 - 64, "{waited}");
-    assert!(silent.connections() <= 64, "{} connections", silent.connections());
+    assert!(silent.connections() <= 128, "{} connections", silent.connections());
 }
 
 // A cluster without a leader agrees on nothing, and each of its members still tells what it knows.

@@ -121,7 +121,7 @@ type Config struct {
 	// 2 or 3 for the keys API, members, users and roles. With 0, it is v2 if that is served.
 	Protocol int
 
-	// The library that carries requests over v2. hyper takes less processor time and fewer descriptors. Default: reqwest.
+	// The library that carries requests over v2. hyper takes less processor time. Default: reqwest.
 	V2Transport string
 
 	// The prefix below which the keys are stored over v3. Default: none.

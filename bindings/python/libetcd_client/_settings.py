@@ -64,8 +64,7 @@ class Settings(TypedDict, total=False):
     max_mirror_age        How stale a connected mirror may be. A higher age costs etcd fewer requests. Default: 5s.
     protocol              The API of etcd that serves the keys API, members, users and roles. With auto, it is v2 if the cluster
                           serves that. Default: auto.
-    v2_transport          The library that carries requests over v2. hyper takes less processor time and fewer descriptors.
-                          Default: reqwest.
+    v2_transport          The library that carries requests over v2. hyper takes less processor time. Default: reqwest.
     v3_root               The prefix below which the keys are stored over v3. Default: none.
     keys_prefix           The URL path before every key over v2. Default: /v2/keys.
     new_keys_as_set       Over v3, a watcher reports a new key as set, and not as create. Default: false.

@@ -480,7 +480,7 @@ pub const ROWS: &[Row] = &[
         name: "v2_transport",
         subject: "The keys API",
         kind: Kind::Choice,
-        help: "The library that carries requests over v2. hyper takes less processor time and fewer descriptors.",
+        help: "The library that carries requests over v2. hyper takes less processor time.",
         accepts: "reqwest or hyper",
         default: "reqwest",
         example: "hyper",

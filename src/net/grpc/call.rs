@@ -316,6 +316,8 @@ impl Call {
             };
         };
         if error.is_go_away() {
+            // The task sees only the connection's latest error, which may be another by now.
+            self.channel.on_go_away();
             // A stream with a response was processed, and so were those before it, whatever the server says now.
             return match self.channel.has_answered_from(self.number) {
                 true => ConnectionError::Reset(format!("it sent {}", describe_go_away(error))),

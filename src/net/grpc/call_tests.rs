@@ -14,6 +14,7 @@ use crate::common::error::Effect;
 use crate::net::grpc::channel::{Availability, Sharing};
 use crate::net::grpc::request::Authority;
 use crate::net::grpc::status::Code;
+use crate::net::idle::IDLE_TIMEOUT;
 use crate::net::socket;
 
 const MAX_SIZE: usize = 1 << 20;
@@ -230,6 +231,30 @@ fn a_server_that_never_pauses_does_not_stop_the_clock() {
         assert!(waiting.await.is_err(), "no answer");
     });
     gate.open();
+}
+
+/// Without a thread, no task closes it in time.
+#[test]
+fn a_channel_that_has_expired_takes_no_call() {
+    let server = ScriptedGrpc::always(GrpcReply::message(b"yes"));
+    run(async {
+        let channel = open(server.address()).await;
+        let ages = [Duration::ZERO, IDLE_TIMEOUT];
+        let found = ages.map(|age| channel.availability(false, channel.used_at() + age));
+        assert_eq!(found, [Availability::Free, Availability::Retired]);
+    });
+}
+
+#[test]
+fn a_write_that_is_dropped_before_the_task_has_sent_it_stays_unsent() {
+    let server = ScriptedGrpc::always(GrpcReply::message(b"yes"));
+    run(async {
+        let channel = open(server.address()).await;
+        let request = GrpcRequest::read("/etcdserverpb.KV/Txn", "cancelled".into(), None);
+        assert!(!Call::start(channel.clone(), request, MAX_SIZE).close());
+        call(&channel, "question").await.expect("an answer").expect("taken");
+    });
+    assert_eq!(server.calls().iter().map(|call| &call.body[..]).collect::<Vec<_>>(), [b"question"]);
 }
 
 /// An idle connection lasts for a minute, and there may be many.

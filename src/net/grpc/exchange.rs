@@ -102,8 +102,7 @@ impl<'a> Exchange<'a> {
             }
         }
         let checked = self.unchecked.as_deref().unwrap_or(target);
-        // Like a large request, one that others keep overtaking gets a channel on which it is the first.
-        let is_large = self.is_large() || self.overtakings >= 2;
+        let is_large = self.is_large();
         let channel = match sender.pool.channels().find(&checked.origin, is_large) {
             Some(channel) if sender.is_verified(&channel, checked) => channel,
             found => {

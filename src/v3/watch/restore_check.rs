@@ -10,6 +10,7 @@ use super::commits::Moment;
 use super::last_event::{Change, Check, Kind, LastEvent};
 use super::reads::History;
 use crate::common::error::Result;
+use crate::common::key_value::Entry;
 use crate::types::kv::options::{Front, Query};
 use crate::types::kv::range::KeyRange;
 use crate::v3::Api;
@@ -59,12 +60,13 @@ async fn check(api: &Api, event: &LastEvent, successor: &LastEvent) -> Result<bo
 async fn has_change(history: &History, change: &Change) -> Result<Option<bool>> {
     let query = Query { revision: change.revision, keys_only: change.kind != Kind::Put, ..Query::default() };
     let Some(after) = history.get_range(query).await? else { return Ok(None) };
-    if let Some(entry) = after.root.entries.first() {
-        // One transaction can delete a range and put a key of it again, which a filter hides.
-        let has_value = change.kind != Kind::Put || entry.value.of(&after.buffer) == change.value;
-        return Ok(Some(entry.mod_revision == change.revision && has_value));
-    }
+    let entry = after.root.entries.first();
     if change.kind != Kind::Delete {
+        let has_value = |entry: &Entry| change.kind != Kind::Put || entry.value.of(&after.buffer) == change.value;
+        return Ok(Some(entry.is_some_and(|entry| entry.mod_revision == change.revision && has_value(entry))));
+    }
+    // One transaction can delete a range and create a key of it again, which a filter hides.
+    if entry.is_some_and(|entry| entry.create_revision != change.revision) {
         return Ok(Some(false));
     }
     let before = history.get_range(Query { revision: change.revision - 1, ..query }).await?;

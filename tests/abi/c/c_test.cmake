@@ -12,10 +12,15 @@ math(EXPR timeout "300 + 0$ENV{ETCD_STRESS_SECONDS}")
 add_built(null_calls.h FROM scripts/generate/c-tests include/etcd_client.h scripts/generate/tables/*.py scripts/generate/documentation/*.py
     RUN scripts/generate/c-tests "${BUILT}")
 
+# loaders_lock.c loads it.
+add_built(plug_in.so FROM tests/abi/plug-in/plug_in.c tests/abi/c/*.h
+    RUN ${cc} -std=c99 -Wall -Wextra -pedantic -Werror -g -shared -fPIC "-I${STAGE}/include" ${cflags} tests/abi/plug-in/plug_in.c
+        "-L${STAGE}/lib" -letcd_client -o "${BUILT}/plug_in.so")
+
 # add_c_test(NAME TIER [WRAPPER...]) is for NAME.c in the current folder.
 function(add_c_test name tier)
     file(RELATIVE_PATH source "${TOP}" "${CMAKE_CURRENT_SOURCE_DIR}/${name}.c")
-    add_built(${name} FROM ${source} tests/abi/c/*.h NEEDS null_calls.h
+    add_built(${name} FROM ${source} tests/abi/c/*.h NEEDS null_calls.h plug_in.so
         RUN ${cc} -std=c99 -Wall -Wextra -pedantic -Werror -g "-I${STAGE}/include" "-I${BUILT}" -Itests/abi/c ${cflags}
             -c ${source} -o "${BUILT}/${name}.o"
         # With --as-needed, a program that names no function can load the library itself.

@@ -63,10 +63,12 @@ static uint64_t blocked_signals(const char *thread)
     return mask;
 }
 
-/* All but those that cannot be blocked, and the two that glibc keeps for itself. */
+/* All but those of a crash, those that cannot be blocked, and the two that glibc keeps for itself. */
 static int blocks_everything(uint64_t mask)
 {
-    return (mask | 1ull << (SIGKILL - 1) | 1ull << (SIGSTOP - 1) | 1ull << (32 - 1) | 1ull << (33 - 1)) == UINT64_MAX;
+    static const int others[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP, SIGSYS, SIGABRT, SIGKILL, SIGSTOP, 32, 33};
+    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) mask |= 1ull << (others[i] - 1);
+    return mask == UINT64_MAX;
 }
 
 static void check_threads(void)

@@ -1,4 +1,4 @@
-//! More threads in calls at once than the client has lanes.
+//! Many threads in calls at once.
 
 use std::thread;
 use std::time::{Duration, Instant};
@@ -84,7 +84,7 @@ fn a_hundred_threads_on_a_real_etcd_each_read_what_they_wrote() {
 
 #[test]
 fn any_number_of_threads_makes_do_with_1024_descriptors() {
-    // No request is answered before all lanes and all places on the background thread are taken.
+    // No request is answered before all places are taken.
     let server = || {
         let (gate, mut requests) = (Gate::new(), 0);
         let server = ScriptedServer::by(move |request| {

@@ -13,7 +13,7 @@ use etcd_test_harness::capi::client::*;
 use etcd_test_harness::capi::keys::options::*;
 use etcd_test_harness::capi::keys::*;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, Get, KvGet};
+use etcd_test_harness::{Client, Config, Context, Get};
 use etcd_test_support::{EtcdServer, Reply, ScriptedServer, refused_endpoint, wait_until};
 
 use crate::alone::{allocated, descriptors, in_a_process_of_its_own, threads};
@@ -61,35 +61,12 @@ fn blocking_calls_to_numeric_addresses_start_no_thread() {
 }
 
 #[test]
-fn blocking_calls_that_share_a_connection_start_no_thread() {
-    in_a_process_of_its_own("guest::blocking_calls_that_share_a_connection_start_no_thread", || {
-        let server = EtcdServer::start();
-        let client = Config::new(&[server.endpoint()]).patient().build();
-        let put_and_get = |key: String| {
-            client.kv().put(&key, &key).expect("a put");
-            assert_eq!(client.kv().get(&key).expect("a get").value(), key);
-        };
-        let before = threads();
-        thread::scope(|scope| {
-            for number in 0..64 {
-                scope.spawn(move || (0..5).for_each(|round| put_and_get(format!("{number}/{round}"))));
-            }
-        });
-        let has_started = || threads().iter().any(|thread| thread.1.starts_with("etcd-") && !before.contains(thread));
-        assert!(!has_started(), "{:?}", threads());
-        client.kv().get_async("key", &KvGet::default()).finish_kv().expect("a get");
-        assert!(has_started(), "a future needs the background thread");
-    });
-}
-
-#[test]
-fn a_foreign_runtime_needs_no_thread_and_that_of_a_watch_ends_with_the_close() {
-    in_a_process_of_its_own("guest::a_foreign_runtime_needs_no_thread_and_that_of_a_watch_ends_with_the_close", || {
+fn the_thread_of_a_watch_ends_with_the_close() {
+    in_a_process_of_its_own("guest::the_thread_of_a_watch_ends_with_the_close", || {
         let server = ScriptedServer::always(Reply::etcd(200, 1, BODY));
-        let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
         let client = Client::of(&server.endpoint());
         let ours = || threads().into_iter().filter(|(_, name)| name == "etcd-client").count();
-        runtime.block_on(async { client.get("/a").expect("an answer") });
+        client.get("/a").expect("an answer");
         assert_eq!(ours(), 0);
         let watcher = client.watch_key("/a");
         watcher.next().expect_err("no event of a watch");
@@ -105,7 +82,7 @@ fn a_foreign_runtime_needs_no_thread_and_that_of_a_watch_ends_with_the_close() {
 fn every_blocking_call_works_inside_a_foreign_runtime() {
     let server = EtcdServer::start();
     let client = Client::of(&server.endpoint());
-    client.set("/outside", "one").expect("a lane is there when the runtime begins");
+    client.set("/outside", "one").expect("the client's runtime is there when the other begins");
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
     runtime.block_on(async {
         client.set("/inside", "two").expect("set");
@@ -118,7 +95,7 @@ fn every_blocking_call_works_inside_a_foreign_runtime() {
         assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED);
         let other = Client::of(&server.endpoint());
         other.get("/outside").expect("got");
-        // A client can be freed and closed there too, with the lanes that it used outside.
+        // A client can be freed and closed there too, with the runtime that it used outside.
         drop(other);
         client.close(0).expect("closed");
         drop(client);

@@ -73,14 +73,14 @@ fn directly(call: &dyn Fn()) {
     call();
 }
 
-/// On Windows, calls then run on the background thread.
+/// Calls then run on the background thread.
 fn in_a_foreign_runtime(call: &dyn Fn()) {
     tokio::runtime::Builder::new_current_thread().build().expect("a runtime").block_on(async { call() });
 }
 
 #[test]
-fn in_a_call_on_the_callers_lane() {
-    strikes_calls(Site::Call, "src/cluster/call.rs", "lane", directly);
+fn in_a_call_on_the_callers_thread() {
+    strikes_calls(Site::Call, "src/cluster/call.rs", "caller", directly);
 }
 
 #[test]

@@ -1,14 +1,14 @@
 //! reqwest's writes raise SIGPIPE. The application gets none of those, and loses none of its own.
 
+use std::ffi::{c_char, c_void};
 use std::io::Write;
-use std::net::Shutdown;
-use std::os::unix::net::UnixListener;
-use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
+use std::ptr;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::SeqCst};
 
-use etcd_test_harness::Client;
-use etcd_test_harness::capi::status::*;
-use etcd_test_support::tls_server::{ANSWER, read_request};
-use etcd_test_support::{PrivateDir, Reply, ScriptedServer};
+use etcd_test_harness::capi::client::log::{ETCD_LOG_DEBUG, etcd_config_set_log};
+use etcd_test_harness::{Client, Config};
+use etcd_test_support::tls_server::ANSWER;
+use etcd_test_support::{Reply, ScriptedServer};
 
 use crate::alone::in_a_process_of_its_own;
 
@@ -29,21 +29,23 @@ fn set_blocked(is_blocked: bool) -> bool {
     }
 }
 
-/// A Unix socket that is shut down for reading looks open to its peer, until that writes.
+/// A TCP peer cannot be made to vanish between two writes of reqwest. The log runs inside a call too, and stands in for it.
 fn write_to_a_broken_pipe() {
-    let dir = PrivateDir::on_disk();
-    let path = dir.path().join("socket");
-    let listener = UnixListener::bind(&path).expect("listen");
-    let serving = std::thread::spawn(move || {
-        let mut stream = listener.accept().expect("accepted").0;
-        read_request(&mut stream).expect("a request");
-        stream.shutdown(Shutdown::Read).and_then(|()| stream.write_all(ANSWER.as_bytes())).map(|()| stream)
-    });
-    let client = Client::of(&format!("unix://{}", path.display()));
+    static IS_DUE: AtomicBool = AtomicBool::new(false);
+    extern "C" fn write(_: *mut c_void, _: i32, _: *const c_char) {
+        if IS_DUE.swap(false, SeqCst) {
+            let (reader, mut writer) = std::io::pipe().expect("a pipe");
+            drop(reader);
+            writer.write_all(b"x").expect_err("a broken pipe");
+        }
+    }
+    let server = ScriptedServer::always(Reply::raw(ANSWER));
+    // SAFETY: the configuration is alive, and the callback has no user data.
+    let set_log = |config| unsafe { etcd_config_set_log(config, ETCD_LOG_DEBUG, Some(write), ptr::null_mut(), None) };
+    let client = Config::new(&[server.endpoint()]).change(set_log).build();
+    IS_DUE.store(true, SeqCst);
     client.get("/foo").expect("answered");
-    let _open = serving.join().expect("no panic").expect("written");
-    let failure = client.create("/foo", "bar").expect_err("broken");
-    assert!(failure.status == ETCD_ERR_IO && failure.message.contains("Broken pipe"), "{failure:?}");
+    assert!(!IS_DUE.load(SeqCst), "the call has logged nothing");
 }
 
 #[test]

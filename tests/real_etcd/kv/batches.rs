@@ -99,7 +99,6 @@ fn threads_share_requests_though_some_give_up() {
         }
         expected
     };
-    // More threads than lanes, so that some calls run on the background thread.
     let unwritten: Vec<String> = thread::scope(|scope| {
         let threads: Vec<_> = (0..80).map(|number| scope.spawn(move || work(number))).collect();
         threads.into_iter().flat_map(|thread| thread.join().expect("no panic")).collect()

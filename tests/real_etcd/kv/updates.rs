@@ -48,7 +48,6 @@ fn combined_updates_see_each_value_once_and_keep_the_lease() {
         });
         (updated.expect("an update").revision, seen)
     };
-    // More threads than a client has lanes.
     let mut updates: Vec<_> = thread::scope(|scope| {
         let threads: Vec<_> = (0..80).map(|_| scope.spawn(|| (0..10).map(add).collect::<Vec<_>>())).collect();
         threads.into_iter().flat_map(|thread| thread.join().expect("no panic")).collect()

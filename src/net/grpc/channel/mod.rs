@@ -400,6 +400,10 @@ impl Channel {
         self.shared.state.lock().latest_answered >= Some(number)
     }
 
+    pub(super) fn on_go_away(&self) {
+        self.shared.going_away.cancel();
+    }
+
     pub(super) fn until_going_away(&self) -> WaitForCancellationFutureOwned {
         self.shared.going_away.clone().cancelled_owned()
     }

@@ -1,0 +1,63 @@
+//! A connection belongs to the client, and not to the call that has opened or used it.
+
+use std::thread;
+use std::time::Duration;
+
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Config, Context, Get};
+use etcd_test_on_both_protocols::on_both_protocols;
+use etcd_test_support::{Gate, Place, RawServer, Relay, wait_until};
+
+use crate::member::Does::*;
+use crate::member::Protocol;
+
+#[on_both_protocols]
+fn a_connection_goes_on_opening_after_its_call_and_the_next_call_uses_it(protocol: Protocol) {
+    let (authority, member) = protocol.trusted_member(Answers);
+    // Only the first handshake ever proceeds.
+    let gates = [Gate::new(), Gate::new()];
+    let (held, relay) = (gates.clone(), Relay::to(member.endpoint()));
+    let link = RawServer::start(move |number, client| {
+        held[number.min(1)].wait();
+        relay.adopt(client);
+    });
+    let client = protocol.trusting(&authority, &[link.https()]).build();
+    let get = |context: &Context| client.get_with(Some(context), "/k", &Get::default());
+    let first = Context::new();
+    thread::scope(|scope| {
+        let getting = scope.spawn(|| get(&first));
+        wait_until("the first call connects", || link.connections() > 0);
+        first.cancel();
+        assert_eq!(getting.join().expect("it returns").expect_err("cancelled").status, ETCD_ERR_CANCELED);
+    });
+    gates[0].open();
+    let second = get(&Context::with_timeout_ms(20_000));
+    gates[1].open();
+    second.expect("the first connection");
+}
+
+#[on_both_protocols]
+fn a_connection_that_has_proved_silent_takes_the_idle_ones_along(protocol: Protocol) {
+    const THREADS: usize = 4;
+    let gate = Gate::new();
+    let member = protocol.member(WaitsAt(Place::Start, gate.clone()));
+    let relay = Relay::to(member.endpoint());
+    let client = protocol.client_with(&[relay.endpoint()], |config: Config| config.set("batch_reads", "false"));
+    thread::scope(|scope| {
+        // Calls that have waited for so long do not share a connection over v3 either.
+        for calls in 1..=THREADS {
+            scope.spawn(|| client.get_with(Some(&Context::new()), "/k", &Get::default()).expect("an answer"));
+            member.wait_for_calls(calls);
+            thread::sleep(Duration::from_millis(250));
+        }
+        gate.open();
+    });
+    assert!(member.connections() > 1);
+    relay.forget_connections();
+    // It has too little time for a second copy.
+    let lost = client.get_with(Some(&Context::with_timeout_ms(240)), "/k", &Get::default());
+    assert_eq!(lost.expect_err("a forgotten connection").status, ETCD_ERR_DEADLINE_EXCEEDED);
+    let attempts = client.metric("attempts_total");
+    client.get("/k").expect("a new connection");
+    assert_eq!(client.metric("attempts_total"), attempts + 1.0);
+}
