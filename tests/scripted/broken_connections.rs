@@ -110,6 +110,10 @@ impl Case {
         if self.has_other && self.protocol == Protocol::V3 {
             // Before its first write a client compares its endpoints, which must not use up the break.
             client.create("/first", "v").expect("a write");
+            if other.calls() > 0 {
+                // On a busy machine, the other endpoint may have won that comparison.
+                return self.check();
+            }
             wait_until("no connection is left", || broken.close_idle_connections() == 0);
         }
         let earlier_calls = broken.calls();

@@ -24,7 +24,7 @@ fn one_thread_uses_one_connection(protocol: Protocol) {
     assert_eq!(member.connections(), 1);
 }
 
-// Go re-sends on a fresh connection; naive lanes failed 200 of 200 here.
+// Go sends again on a fresh connection. A client that does not would fail every time here.
 #[on_both_protocols]
 fn a_connection_that_the_server_closed_while_it_rested_fails_no_call(protocol: Protocol) {
     let member = protocol.member(Answers);

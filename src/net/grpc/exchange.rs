@@ -23,6 +23,9 @@ use crate::net::progress::Progress;
 use crate::rt::clock;
 use crate::rt::future::boxed_cold;
 
+/// A call that was overtaken this often takes its server for one that allows one request on each connection.
+const MAX_OVERTAKINGS: u32 = 2;
+
 /// The server's response or refusal, or why there is neither.
 pub type Reply = Result<Result<Bytes, Refusal>, Failure>;
 
@@ -102,11 +105,12 @@ impl<'a> Exchange<'a> {
             }
         }
         let checked = self.unchecked.as_deref().unwrap_or(target);
-        let is_large = self.is_large();
-        let channel = match sender.pool.channels().find(&checked.origin, is_large) {
+        // A call may otherwise lose every race for the one request that a server takes on each connection.
+        let goes_alone = self.is_large() || self.overtakings >= MAX_OVERTAKINGS;
+        let channel = match sender.pool.channels().find(&checked.origin, goes_alone) {
             Some(channel) if sender.is_verified(&channel, checked) => channel,
             found => {
-                let opening = || sender.verified_channel(found, is_large, checked, budget, started);
+                let opening = || sender.verified_channel(found, goes_alone, checked, budget, started);
                 boxed_cold(opening).await.map_err(failed)?
             }
         };
@@ -160,12 +164,11 @@ impl<'a> Exchange<'a> {
         let was_overtaken = call.was_overtaken(cause);
         self.overtakings += u32::from(was_overtaken);
         if was_overtaken
-            && self.overtakings == 2
+            && self.overtakings == MAX_OVERTAKINGS
             && self.target.address_count() == 1
             && !self.sender.own_cluster.is_named()
         {
-            // This server may allow one request per connection, so do not spend it on the check of the cluster's id.
-            // The server has just passed that check.
+            // Do not spend the one request on the check of the cluster's id, which the server has just passed.
             self.unchecked = Some(Box::new(self.target.for_any_cluster()));
         }
         let kind = match call.channel().availability(is_large, clock::now()) {

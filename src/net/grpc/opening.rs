@@ -21,6 +21,9 @@ use crate::rt::future::{BoxFuture, hedge};
 /// How many connections may turn out to be useless. Other calls may take their streams first, so this is generous.
 const MAX_TRIES: usize = 100;
 
+/// Later tries have a channel of their own, on which no other call can overtake the query.
+const MAX_SHARED_TRIES: usize = 2;
+
 /// How long a new connection may take before an open one is tried beside it, and how long that has to answer.
 const SHARE_AFTER: Duration = Duration::from_millis(500);
 
@@ -37,9 +40,10 @@ impl Sender<'_> {
         let mut tries = 0;
         loop {
             tries += 1;
+            let goes_alone = tries > MAX_SHARED_TRIES;
             let channel = match found.take() {
                 Some(channel) => channel,
-                None => self.channel(is_large_request, target, budget, started).await?,
+                None => self.channel(is_large_request || goes_alone, target, budget, started).await?,
             };
             if self.is_verified(&channel, target) {
                 return Ok(channel);
@@ -55,6 +59,8 @@ impl Sender<'_> {
                 Err(error) if tries >= MAX_TRIES => return Err(error),
                 // It was closed while idle, which says nothing about the server.
                 Err(_) if may_be_stale && channel.is_retired() => {}
+                // The server may take only one request on each connection.
+                Err(_) if !goes_alone && channel.is_going_away() && !channel.has_complaint() => {}
                 // The connection had no stream for the query. A failure after sending would have retired it.
                 Err(error) if error.status() == Status::Io && !channel.is_retired() => {}
                 Err(error) => {

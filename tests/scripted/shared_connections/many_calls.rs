@@ -59,7 +59,6 @@ fn the_keys_api_shares_the_connection_with_native_calls() {
     });
 }
 
-// The background thread carries out the calls that find no lane.
 #[test]
 fn native_futures_run_256_at_a_time_on_one_connection() {
     assert_connections(1, |server, gate| {
