@@ -2,6 +2,9 @@
 //!
 //! Calls wait only in a crowd: while several others of their kind are under way, the last of which has just left. Their
 //! batch leaves when those have returned, or take longer than `latency.rs` allows. So its size follows the load.
+//!
+//! Callers often make their next call at once. So a batch that has waited for another also gives those of that one a
+//! moment to come back. They would otherwise form two groups that take turns.
 
 use std::hash::{DefaultHasher, Hasher};
 use std::sync::Arc;
@@ -68,6 +71,9 @@ struct Line {
     id: LineId,
     /// Those that wait, and those that are under way.
     calls: usize,
+    /// How many callers of the last answered batch may still come back, and until when.
+    expected: usize,
+    expected_until: Instant,
     last_departure: Instant,
     latency: Latency,
     open: Vec<Open>,
@@ -104,6 +110,7 @@ impl Batches {
         let seat = lines.get_mut(number).and_then(|line| {
             let seat = line.join(self, api, number, call, backoff, now);
             line.calls += 1;
+            line.expected = line.expected.saturating_sub(1);
             if seat.is_none() {
                 line.last_departure = now;
             }
@@ -116,20 +123,28 @@ impl Batches {
     pub(super) fn close_if_due(&self, batch: &Arc<Batch>, now: Instant) -> Result<(), Instant> {
         let mut state = self.0.lock();
         let Some(line) = state.lines.get_mut(batch.line) else { return Ok(()) };
-        match line.open.iter().enumerate().find(|(_, open)| Arc::ptr_eq(&open.batch, batch)) {
-            Some((_, open)) if line.is_crowded() && now < open.leaves_by => return Err(open.leaves_by),
-            Some((position, _)) => line.close(position, now),
-            None => {}
+        let Some((position, open)) = line.open.iter().enumerate().find(|(_, open)| Arc::ptr_eq(&open.batch, batch))
+        else {
+            return Ok(());
+        };
+        if now < open.leaves_by && line.is_crowded() {
+            return Err(open.leaves_by);
         }
+        if now < open.leaves_by && line.expected_at(now) > 0 {
+            return Err(open.leaves_by.min(line.expected_until));
+        }
+        line.close(position, now);
         Ok(())
     }
 
-    pub(super) fn on_answered_batch(&self, line: usize, response: &KvResponse, sent_at: Instant) {
+    pub(super) fn on_answered_batch(&self, line: usize, calls: usize, response: &KvResponse, sent_at: Instant) {
         let State { lines, backoff } = &mut *self.0.lock();
-        if let Some(line) = lines.get_mut(line) {
-            line.latency.record(clock::since(sent_at));
-            backoff.on_answered_batch(line.id.0, response, clock::since(sent_at));
-        }
+        let Some(line) = lines.get_mut(line) else { return };
+        let time = clock::since(sent_at);
+        line.latency.record(time);
+        line.expected = calls;
+        line.expected_until = clock::now() + time;
+        backoff.on_answered_batch(line.id.0, response, time);
     }
 
     pub(super) fn max_response(&self) -> usize {
@@ -144,7 +159,15 @@ impl Batches {
 impl State {
     fn find_line(&mut self, id: LineId, now: Instant) -> usize {
         self.lines.iter().position(|line| line.id == id).unwrap_or_else(|| {
-            self.lines.push(Line { id, calls: 0, last_departure: now, latency: Latency::default(), open: Vec::new() });
+            self.lines.push(Line {
+                id,
+                calls: 0,
+                expected: 0,
+                expected_until: now,
+                last_departure: now,
+                latency: Latency::default(),
+                open: Vec::new(),
+            });
             self.lines.len() - 1
         })
     }
@@ -186,11 +209,19 @@ impl Line {
         };
         let open = self.open.get(position)?;
         let (seat, total) = open.batch.join(call, &room)?;
-        if !is_crowded || now >= open.leaves_by || !total.has_room_for(load, &room) {
+        let is_last = match self.expected_at(now) {
+            0 => !is_crowded,
+            expected => expected == 1,
+        };
+        if is_last || now >= open.leaves_by || !total.has_room_for(load, &room) {
             open.batch.wake();
             self.close(position, now);
         }
         Some(seat)
+    }
+
+    fn expected_at(&self, now: Instant) -> usize {
+        if now < self.expected_until { self.expected } else { 0 }
     }
 
     fn is_crowded(&self) -> bool {

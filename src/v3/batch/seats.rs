@@ -241,7 +241,7 @@ async fn send(batches: Arc<Batches>, api: Api, line: usize, contents: Contents) 
     };
     let error = match sending.await {
         Ok(answer) => {
-            batches.on_answered_batch(line, &answer.response, sent_at);
+            batches.on_answered_batch(line, messages.len(), &answer.response, sent_at);
             return Ending::Answered(answer);
         }
         Err(error)

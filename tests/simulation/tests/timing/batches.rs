@@ -111,19 +111,25 @@ fn the_callers_of_futures_come_to_share_one_batch() {
             }
         }
         succeed(futures);
-        assert_eq!(batches_since(world, now() - ms(1)).iter().min(), Some(&CALLERS));
+        let batches = batches_since(world, now() - ms(2));
+        assert!(batches.iter().min() >= Some(&(CALLERS - ALONE)), "{batches:?}");
     });
 }
 
 #[test]
-fn results_that_are_never_taken_delay_no_call_for_long() {
-    on_cluster(|world| {
-        let client = client(world, &[1], |config| config);
-        let _untaken = gets(&client, None, 16);
-        let times: Vec<_> = (0..20).map(|_| timed(|| succeed(gets(&client, None, 1))).1).collect();
-        assert!(times.iter().sum::<Duration>() <= ms(25), "{times:?}");
-        assert_eq!(times.last(), Some(&ms(0)));
-    });
+fn with_nothing_in_flight_a_get_leaves_at_once_although_results_are_not_taken() {
+    for taken in [0, 7] {
+        on_cluster(move |world| {
+            let client = client(world, &[1], |config| config);
+            treat(world, |_, _| ServeAfter(ms(1)));
+            let mut futures = gets(&client, None, 8);
+            while !futures.iter().all(Future::is_ready) {
+                sleep(Duration::from_micros(10));
+            }
+            succeed(futures.drain(..taken).collect());
+            assert_eq!(timed(|| client.kv().get("k").expect("a response")).1, ms(1));
+        });
+    }
 }
 
 #[test]
