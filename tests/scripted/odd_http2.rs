@@ -1,8 +1,8 @@
-//! The outcome of a write at a server that breaks the rules of HTTP/2, or uses it oddly.
+//! Calls at a server that breaks the rules of HTTP/2, or uses it oddly.
 
 use etcd_test_harness::capi::status::*;
-use etcd_test_support::scripted_grpc::frame::{DATA, END_HEADERS, Frame, GOAWAY, HEADERS, RST_STREAM};
-use etcd_test_support::{GrpcReply, ScriptedGrpc};
+use etcd_test_support::scripted_grpc::frame::{DATA, END_HEADERS, Frame, GOAWAY, HEADERS, PING, RST_STREAM};
+use etcd_test_support::{GrpcReply, ScriptedGrpc, wait_until};
 
 use crate::member::Protocol::V3;
 use crate::member::v3::{answer, is_write, writes};
@@ -84,4 +84,19 @@ fn an_answer_outlasts_a_later_reset_or_invalid_frame() {
 #[test]
 fn a_goaway_cannot_disown_an_answered_write() {
     fails_with("GOAWAY", |_, [head, body, end]| vec![head, go_away(0, 0), body, end]);
+}
+
+#[test]
+fn the_answer_to_a_bandwidth_ping_is_not_held_back_for_good() {
+    let server = ScriptedGrpc::by(|call| match is_write(call) {
+        true => GrpcReply::raw(frame(PING, 0, 0, &[2, 4, 16, 16, 9, 14, 7, 7])).followed_by(answer(call)),
+        false => answer(call),
+    });
+    let client = V3.client(&[server.endpoint()]);
+    client.create("/k", "v").expect("a write");
+    wait_until("the ping is answered", || {
+        client.get("/k").expect("a read");
+        server.pongs() > 0
+    });
+    assert_eq!((server.pongs(), server.connections()), (1, 1));
 }

@@ -7,19 +7,29 @@ use std::io;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, ready};
+use std::time::{Duration, Instant};
 
 use tokio::io::{AsyncRead, AsyncWrite, BufReader, BufWriter, ReadBuf};
 
 use crate::common::mutex::Mutex;
 use crate::net::grpc::error::{ClosedBeforeSettings, ConnectionError};
 use crate::net::socket::Socket;
+use crate::rt::clock;
 
 /// The size of the buffer each way. It holds several frames of the largest size.
 const BUFFER_SIZE: usize = 64 << 10;
 
+/// The frame that answers the ping by which gRPC for Go measures the bandwidth. It sends the next with the next request, so
+/// a prompt answer would double the packets of a lone call. Nothing fails while this one is unanswered.
+const BANDWIDTH_PONG: &[u8] = &[0, 0, 8, 6, 1, 0, 0, 0, 0, 2, 4, 16, 16, 9, 14, 7, 7];
+
+/// After this time, that frame leaves with the next one.
+const PONG_DELAY: Duration = Duration::from_millis(10);
+
 #[derive(Clone)]
 pub(super) struct Wire(Arc<Mutex<State>>);
 
+#[derive(Default)]
 struct State {
     /// None once it is closed.
     socket: Option<BufReader<BufWriter<Socket>>>,
@@ -29,12 +39,16 @@ struct State {
     /// connection, and what is written meanwhile is discarded.
     closed_for_writing: Option<io::Error>,
     failure: Option<ConnectionError>,
+    /// Whether h2 has flushed since its last write, which it does only between frames.
+    is_between_frames: bool,
+    /// Set while `BANDWIDTH_PONG` is held back.
+    pong_due_at: Option<Instant>,
 }
 
 impl Wire {
     pub fn new(socket: Socket) -> Wire {
         let socket = Some(BufReader::with_capacity(BUFFER_SIZE, BufWriter::with_capacity(BUFFER_SIZE, socket)));
-        Wire(Arc::new(Mutex::new(State { socket, is_backed_up: false, closed_for_writing: None, failure: None })))
+        Wire(Arc::new(Mutex::new(State { socket, ..State::default() })))
     }
 
     /// See `Transport::check_for_input`. h2 reads before it writes, so no request leaves on a connection that has ended.
@@ -131,11 +145,23 @@ impl AsyncRead for Wire {
 
 impl AsyncWrite for Wire {
     fn poll_write(self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
-        self.0.lock().poll_writing(bytes.len(), |socket| socket.poll_write(context, bytes))
+        let mut state = self.0.lock();
+        if state.is_between_frames && bytes == BANDWIDTH_PONG && state.pong_due_at.is_none() {
+            state.pong_due_at = Some(clock::now() + PONG_DELAY);
+            return Poll::Ready(Ok(bytes.len()));
+        }
+        if state.is_between_frames && state.pong_due_at.is_some_and(|due_at| clock::now() >= due_at) {
+            // The buffer takes so few bytes whole, or not at all.
+            ready!(state.poll_writing(0, |socket| socket.poll_write(context, BANDWIDTH_PONG)))?;
+            state.pong_due_at = None;
+        }
+        state.is_between_frames = false;
+        state.poll_writing(bytes.len(), |socket| socket.poll_write(context, bytes))
     }
 
-    /// `Wire::send` does that.
+    /// `Wire::send` flushes the socket.
     fn poll_flush(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<()>> {
+        self.0.lock().is_between_frames = true;
         Poll::Ready(Ok(()))
     }
 
