@@ -142,7 +142,10 @@ impl Call {
         let Incoming::Head(response) = incoming else { return Poll::Ready(()) };
         let (head, body) = match ready!(Pin::new(response).poll(context)) {
             Ok(response) => response.into_parts(),
-            Err(error) => return Poll::Ready(self.end(Err(self.explain(&error)))),
+            Err(error) => {
+                self.end(Err(self.explain(&error)));
+                return Poll::Ready(());
+            }
         };
         *incoming = Incoming::Body(body);
         self.channel.on_head(self.number);

@@ -15,17 +15,13 @@ macro_rules! thread_local {
 /// Adds the methods that loom's key lacks.
 pub struct Local<T: 'static>(pub &'static loom::thread::LocalKey<T>);
 
-impl<T: Copy + Default> Local<Cell<T>> {
+impl<T: Copy> Local<Cell<T>> {
     pub fn get(&self) -> T {
         self.0.with(Cell::get)
     }
 
     pub fn set(&self, value: T) {
         self.0.with(|cell| cell.set(value));
-    }
-
-    pub fn take(&self) -> T {
-        self.0.with(Cell::take)
     }
 }
 
