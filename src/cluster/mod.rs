@@ -79,6 +79,7 @@ use crate::common::metrics::Metrics;
 use crate::common::mutex::Mutex;
 use crate::common::secrets::{Credentials, Secrets};
 use crate::net::connector::Connector;
+use crate::net::dialer::Dialer;
 use crate::net::proxy::Proxies;
 use crate::net::tls::Tls;
 use crate::net::url::Url;
@@ -139,6 +140,7 @@ impl Cluster {
         let ring = Ring::new(config.endpoints.iter().cloned().map(Endpoint::new).map(Arc::new).collect(), order)?;
         let tls = Tls::new(config.tls.clone(), config.log.clone())?;
         let metrics = Arc::new(Metrics::new(config.has_operation_label));
+        let dialer = config.dialer.clone().map(|dial| Dialer::new(dial, config.connect_timeout));
         Ok(Cluster {
             credentials: RwLock::new(config.credentials.take()),
             receipt_range: config.receipts.as_ref().map(|prefix| prefix.in_store(&config.namespace)).transpose()?,
@@ -153,7 +155,7 @@ impl Cluster {
             starts_over_v3: Starts::default(),
             state_log: StateLog::default(),
             identity: Identity::new(config.cluster_id),
-            connector: Connector::new(proxies, config.dialer.clone(), config.headers.clone(), tls, metrics.clone()),
+            connector: Connector::new(proxies, dialer, config.headers.clone(), tls, metrics.clone()),
             metrics,
             secrets,
             origins,

@@ -9,7 +9,7 @@ use tokio::net::TcpStream;
 #[cfg(unix)]
 use tokio::net::UnixStream;
 
-use super::dialer::{Dial, DialFailure, Dialed, Dialer};
+use super::dialer::{DialFailure, Dialed, Dialer};
 use super::dns::addresses::{Addresses, Resolution, Resolver, Route, race};
 use super::extra_headers::{CurrentHeaders, ExtraHeaders};
 use super::message::Failure;
@@ -55,14 +55,13 @@ pub struct Connector {
 impl Connector {
     pub fn new(
         proxies: Proxies,
-        dial: Option<Dial>,
+        dialer: Option<Dialer>,
         headers: ExtraHeaders,
         tls: Tls,
         metrics: Arc<Metrics>,
     ) -> Connector {
         let (resolver, probe) = Default::default();
-        let proxies = if dial.is_some() { Proxies::default() } else { proxies };
-        let dialer = dial.map(Dialer::new);
+        let proxies = if dialer.is_some() { Proxies::default() } else { proxies };
         Connector { resolver, proxies, dialer, headers: CurrentHeaders::new(headers), tls, probe, metrics }
     }
 

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
 use socket2::Socket;
 use tokio::sync::{Semaphore, oneshot};
@@ -39,8 +40,10 @@ impl From<String> for DialFailure {
     }
 }
 
-pub(super) struct Dialer {
+pub struct Dialer {
     dial: Dial,
+    /// Limits the dial's context, because a client without a thread cannot cancel that between calls.
+    connect_timeout: Option<Duration>,
     threads: Arc<Semaphore>,
     threads_by_origin: Permits,
     has_done_tls: AtomicBool,
@@ -55,9 +58,10 @@ impl Drop for CancelOnDrop {
 }
 
 impl Dialer {
-    pub fn new(dial: Dial) -> Dialer {
+    pub fn new(dial: Dial, connect_timeout: Option<Duration>) -> Dialer {
         Dialer {
             dial,
+            connect_timeout,
             threads: Arc::new(Semaphore::new(MAX_DIALS)),
             threads_by_origin: Permits::new(MAX_DIALS_PER_ORIGIN),
             has_done_tls: AtomicBool::new(false),
@@ -73,7 +77,7 @@ impl Dialer {
         let origin = Arc::new(origin.clone());
         // In this order, so that the dials that wait for one origin take nothing from the others.
         let permits = (self.threads_by_origin.take(&origin).await, self.threads.clone().acquire_owned().await);
-        let interest = CancelOnDrop(Context::new(None));
+        let interest = CancelOnDrop(Context::for_call(None, self.connect_timeout));
         let (sender, receiver) = oneshot::channel();
         let (dial, context) = (self.dial.clone(), interest.0.clone());
         let run = move || {

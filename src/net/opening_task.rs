@@ -7,6 +7,7 @@ use tokio::sync::oneshot;
 
 use super::deadline::{Budget, MAX_WAIT};
 use super::exchange::Sender;
+use super::idle::has_expired;
 use super::message::Target;
 use super::pool::Pool;
 use crate::common::error::{Error, Result};
@@ -47,7 +48,10 @@ impl Sender<'_> {
                             clock::timeout(limit.saturating_sub(clock::since(started)), opening).await.ok()
                         }
                     };
-                    if let Some(Ok(connection)) = unwanted {
+                    // Without a thread, this task stands still between calls, and may read what arrived long ago.
+                    if let Some(Ok(connection)) = unwanted
+                        && !has_expired(started, clock::now())
+                    {
                         keep(sender.pool, &target, connection);
                     }
                 })

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use super::endpoint_attempt::{AttemptError, EndpointAttempt};
 use super::features::Feature;
-use super::lease::OpenRevokes;
+use super::lease::open_revokes::OpenRevokes;
 use super::lease::registry::Leases;
 use super::lock_turns::Locks;
 use super::logins::Logins;

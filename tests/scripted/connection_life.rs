@@ -1,5 +1,6 @@
 //! A connection belongs to the client, and not to the call that has opened or used it.
 
+use std::sync::Arc;
 use std::thread;
 use std::time::Duration;
 
@@ -60,4 +61,27 @@ fn a_connection_that_has_proved_silent_takes_the_idle_ones_along(protocol: Proto
     let attempts = client.metric("attempts_total");
     client.get("/k").expect("a new connection");
     assert_eq!(client.metric("attempts_total"), attempts + 1.0);
+}
+
+mod long {
+    use super::*;
+    use crate::member::Protocol::V3;
+
+    #[test]
+    fn a_connection_whose_handshake_has_stood_still_for_a_minute_is_not_used() {
+        let gate = Gate::new();
+        let member = V3.member(Answers);
+        let relay = Arc::new(Relay::to(member.endpoint()));
+        let (held, adopting) = (gate.clone(), relay.clone());
+        let link = RawServer::start(move |_, client| {
+            held.wait();
+            adopting.adopt(client);
+        });
+        let client = V3.client(&[link.http()]);
+        client.get_with(Some(&Context::with_timeout_ms(500)), "/k", &Get::default()).expect_err("no handshake");
+        gate.open();
+        thread::sleep(Duration::from_secs(61));
+        relay.forget_connections();
+        client.kv().put("k", "v").expect("a new connection");
+    }
 }

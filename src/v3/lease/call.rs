@@ -1,6 +1,5 @@
 //! The single calls about leases: grant, revoke, keep alive once, inspect and list.
 
-use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
@@ -12,7 +11,6 @@ use crate::cluster::policy::{Policy, Source};
 use crate::common::error::{self, Effect, Error, Outcome};
 use crate::common::memory;
 use crate::common::memory::SmallAllocations;
-use crate::common::mutex::Mutex;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::grpc::message::encode;
@@ -75,28 +73,6 @@ impl Api {
             Err(error) if is_not_found(&error) && other_copies == Outcome::MaybeApplied => Ok(Value::Nothing),
             result => result.map(|_| Value::Nothing),
         }
-    }
-}
-
-/// How many revokes of each lease may still arrive. etcd has no guard for a revoke, so only an id that is never used again
-/// is safe from a late copy.
-#[derive(Default)]
-pub struct OpenRevokes(Mutex<BTreeMap<i64, usize>>);
-
-impl OpenRevokes {
-    fn open(&self, id: i64) {
-        *self.0.lock().entry(id).or_default() += 1;
-    }
-
-    fn close(&self, id: i64) {
-        let mut counts = self.0.lock();
-        if let Some(count @ 2..) = counts.remove(&id) {
-            counts.insert(id, count - 1);
-        }
-    }
-
-    fn contains(&self, id: i64) -> bool {
-        self.0.lock().contains_key(&id)
     }
 }
 

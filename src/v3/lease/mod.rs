@@ -12,11 +12,12 @@ pub mod auxiliary;
 mod call;
 mod confirmer;
 mod keeper;
+pub mod open_revokes;
 mod proof;
 pub mod registry;
 mod stream;
 
-pub use self::call::{OpenRevokes, Traced, is_not_found};
+pub use self::call::{Traced, is_not_found};
 pub use self::keeper::Keeper;
 pub use self::proof::is_proven;
 pub use self::registry::Lease;

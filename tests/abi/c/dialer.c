@@ -74,7 +74,7 @@ static int64_t dial(void *user_data, const etcd_context *context, const char *ho
 
 static void count_drop(void *drops) { add(drops, 1); }
 
-static etcd_client *dialing_client(const char *endpoints, etcd_protocol protocol)
+static etcd_client *dialing_client(const char *endpoints, etcd_protocol protocol, int64_t connect_timeout_ms)
 {
     etcd_config *config = etcd_config_new();
     etcd_client *client = NULL;
@@ -82,6 +82,7 @@ static etcd_client *dialing_client(const char *endpoints, etcd_protocol protocol
     gate = etcd_context_new(NULL);
     if (etcd_config_add_endpoint(config, endpoints) != ETCD_OK || etcd_config_set_protocol(config, protocol) != ETCD_OK ||
         etcd_config_set_request_timeout_ms(config, PATIENCE_MS) != ETCD_OK ||
+        etcd_config_set_connect_timeout_ms(config, connect_timeout_ms) != ETCD_OK ||
         etcd_config_set_proxy(config, "http://proxy.invalid:3128") != ETCD_OK ||
         etcd_config_set_dialer(config, dial, &seen.drops, count_drop) != ETCD_OK || etcd_client_new(config, &client, NULL) != ETCD_OK)
         bail_out("no client");
@@ -121,7 +122,7 @@ static etcd_status result_of(etcd_future *future)
 
 static void test_both_apis(const char *endpoint)
 {
-    etcd_client *client = dialing_client(endpoint, ETCD_PROTOCOL_AUTO);
+    etcd_client *client = dialing_client(endpoint, ETCD_PROTOCOL_AUTO, PATIENCE_MS);
     CHECK(kv_round_trip(client, test_key("kv"), "1"), "the v3 API works at %s", endpoint);
     CHECK_STATUS(ETCD_OK, etcd_keys_set(client, NULL, test_key("a"), "1", ETCD_STRLEN, NULL, NULL, NULL), NULL, "so does the keys API");
     CHECK_STATUS(ETCD_OK, result_of(etcd_keys_get_async(client, NULL, test_key("a"), NULL)), NULL, "also in the background");
@@ -133,7 +134,7 @@ static void test_both_apis(const char *endpoint)
 
 static void test_failure(const char *endpoint, const char *words)
 {
-    etcd_client *client = dialing_client(endpoint, ETCD_PROTOCOL_V3);
+    etcd_client *client = dialing_client(endpoint, ETCD_PROTOCOL_V3, PATIENCE_MS);
     etcd_error *error = NULL;
     etcd_status status = etcd_kv_put(client, NULL, "a", ETCD_STRLEN, "1", ETCD_STRLEN, NULL, NULL, &error);
     const etcd_error *cause = etcd_error_list_get(error, 0);
@@ -146,7 +147,7 @@ static void test_failure(const char *endpoint, const char *words)
 
 static void test_deadline(etcd_protocol protocol)
 {
-    etcd_client *client = dialing_client("http://hangs.invalid:1", protocol);
+    etcd_client *client = dialing_client("http://hangs.invalid:1", protocol, 2000);
     /* On a busy machine, a short deadline can pass before the dial begins. */
     for (int64_t ms = 100; add(&seen.hanging, 0) == 0 && ms < PATIENCE_MS; ms *= 2) {
         etcd_context *context = etcd_context_with_timeout_ms(NULL, ms);
@@ -154,7 +155,7 @@ static void test_deadline(etcd_protocol protocol)
         etcd_context_free(context);
     }
     (void)reaches(&seen.abandoned, 1);
-    CHECK(add(&seen.abandoned, 0) > 0, "the dialer's context ends with the call");
+    CHECK(add(&seen.abandoned, 0) > 0, "the dialer's context ends with the connect timeout, although no call runs");
     finish(client);
 }
 
@@ -181,7 +182,7 @@ static bool is_renewed(etcd_client *client, const etcd_session *session)
 
 static void test_limits(void)
 {
-    etcd_client *client = dialing_client("http://etcd.invalid:1", ETCD_PROTOCOL_V2);
+    etcd_client *client = dialing_client("http://etcd.invalid:1", ETCD_PROTOCOL_V2, PATIENCE_MS);
     etcd_session *session = NULL;
     start_hanging_calls(client, NULL, 1);
     CHECK(reaches(&seen.hanging, PER_ENDPOINT), "the dials to one endpoint hang");

@@ -140,6 +140,7 @@ schedules! {
     a_first_write_leaves_its_server_while_the_others_vote,
     a_write_with_a_receipt_outlasts_an_overloaded_cluster,
     a_scan_finds_fewer_keys_in_a_rebuilt_cluster,
+    a_put_in_a_rebuilt_cluster_passes_for_the_last_delete,
     a_compared_mirror_reads_all_keys_at_each_reconnect,
     the_deadline_of_an_update_passes_between_its_steps,
     an_update_gets_its_turn_just_before_its_deadline,

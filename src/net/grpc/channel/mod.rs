@@ -120,7 +120,7 @@ struct State {
     window: u32,
     /// When a call last came or left.
     used_at: Instant,
-    /// When bytes last arrived, or else when the connection was opened.
+    /// When bytes other than the answer to a ping last arrived, or else when the connection was opened.
     heard_at: Instant,
     /// Since when the server has owed a response and sent nothing.
     silent_since: Option<Instant>,

@@ -92,9 +92,14 @@ impl Task {
             return;
         }
         self.watchdog.reset();
+        let now = clock::now();
         let mut state = self.shared.state.lock();
-        state.heard_at = clock::now();
-        state.silent_since = if state.owed_calls > 0 { Some(state.heard_at) } else { None };
+        // A member that hangs on a request still answers pings.
+        let is_pong = self.ping_pong.as_mut().is_some_and(|ping_pong| ping_pong.poll_pong(context).is_ready());
+        if !is_pong {
+            state.heard_at = now;
+        }
+        state.silent_since = if state.owed_calls > 0 { Some(now) } else { None };
         state.max_streams = self.connection.max_concurrent_send_streams();
         let Poll::Ready(Err(refusal)) = self.spare_sender.poll_ready(context) else { return };
         state.is_retired = true;
@@ -133,7 +138,7 @@ impl Task {
                 return self.poll_expiry(&state, context).map(|()| ConnectionError::closed());
             }
             match ready!(self.watchdog.poll(&state, context)) {
-                Verdict::Ping => self.ping(context),
+                Verdict::Ping => self.ping(),
                 Verdict::GiveUp => {
                     reach(Branch::SilentConnectionIsGivenUp);
                     return Poll::Ready(ConnectionError::Silent(SILENCE_LIMIT));
@@ -142,10 +147,9 @@ impl Task {
         }
     }
 
-    fn ping(&mut self, context: &mut Context<'_>) {
+    fn ping(&mut self) {
         if let Some(ping_pong) = &mut self.ping_pong {
-            // Any byte is a sign of life. But h2 sends a ping only after the answer to the last one has been taken.
-            _ = ping_pong.poll_pong(context);
+            // h2 refuses while the last one has no answer.
             _ = ping_pong.send_ping(Ping::opaque());
         }
     }

@@ -58,8 +58,8 @@ fn calls_in(batch: &TxnRequest) -> usize {
 
 /// The number of calls in each batch that `act` causes.
 fn batches_of(world: &World, act: impl FnOnce()) -> Vec<usize> {
-    // The last batch counts as a crowd until the background thread has seen that its results are taken.
-    sleep(Duration::from_micros(1));
+    // For a moment, new calls count as those of the last batch that come back.
+    sleep(ms(5));
     let began = now();
     act();
     batches_since(world, began).iter().map(calls_in).collect()
@@ -267,7 +267,8 @@ fn a_member_that_is_no_endpoint_is_asked_until_it_answers_and_named_once_meanwhi
         connects_at(0);
         connects_at(10);
         cut.lift();
-        assert!(connects_at(20) > 0);
+        connects_at(20);
+        assert!(world.etcd.requests().iter().any(|request| request.from == CLIENT && request.member == 2));
         assert_eq!(connects_at(30), 0);
         let warnings = journal.texts(ETCD_LOG_WARN);
         assert!(matches!(&warnings[..], [line] if line.contains(&world.endpoints[2])), "{warnings:?}");
