@@ -227,12 +227,14 @@ fn the_keys_api_starts_on_v3_in_six_round_trips_and_one_more_each_for_a_write_an
         |client| drop(client.get("/k").expect("a get")),
         |client| assert_eq!(client.get("/missing").expect_err("no key").api_code, 100),
     ];
-    let reads = reads.into_iter().flat_map(|read| [(read, &[0][..], 600), (read, &[0, 1, 2], 700)]);
-    for (call, members, limit) in reads.chain([(set, &[0][..], 700), (set, &[0, 1, 2], 800)]) {
+    let reads = reads.into_iter().flat_map(|read| [(read, &[0][..], 6), (read, &[0, 1, 2], 7)]);
+    for (call, members, round_trips) in reads.chain([(set, &[0][..], 7), (set, &[0, 1, 2], 8)]) {
         on_cluster(move |world| {
-            let _far = Condition::Delay { host: CLIENT, each_way: ms(50) }.impose();
+            // With 50 ms, the answers would come at the very instant at which the vote gives them up.
+            let each_way = ms(49);
+            let _far = Condition::Delay { host: CLIENT, each_way }.impose();
             call(&client_with(world, members, detecting));
-            assert!(now() <= ms(limit), "{:?} with {members:?}", now());
+            assert!(now() <= 2 * each_way * round_trips, "{:?} with {members:?}", now());
         });
     }
 }
