@@ -5678,9 +5678,10 @@ etcd_status etcd_client_on_reachability(struct etcd_client *client,
  * `*did_tls` to true. In that case the library reads and writes plain text, which the application encrypts and relays.
  * The application must verify the server, and offer only `protocol` by ALPN, which is "h2" or "http/1.1".
  *
- * The function may block. `context` is cancelled when the library no longer waits for it, as after a timeout or when
- * the client closes; etcd_context_wait works here. A socket that is returned after that is closed. The function must
- * not wait for a call of the same client, throw or longjmp.
+ * The function may block. `context` ends with the connect timeout, or earlier if the library no longer waits, as when
+ * the client closes; etcd_context_wait works here. A dial can outlast the call that has caused it, and a later call
+ * then gets its socket. A socket that comes too late is closed. The function must not wait for a call of the same
+ * client, throw or longjmp.
  */
 typedef int64_t (*etcd_dial_fn)(void *user_data,
                                 const struct etcd_context *context,
@@ -5744,9 +5745,10 @@ etcd_status etcd_discover_srv_at(const struct etcd_context *context,
  * client then resolves no host names and uses no proxy. Discovery by SRV records still asks DNS. A NULL `fn` removes
  * the dialer. Default: none.
  *
- * Each call of `fn` has a thread of the library, on which all signals are blocked. A client runs at most 64 at once,
- * and at most 16 for one endpoint; further connections wait. While `fn` blocks, deadlines and timeouts hold, and other
- * calls and sessions go on. etcd_client_close and etcd_client_free do not wait for it, so release user_data in `drop`.
+ * Each call of `fn` has a thread of the library, which blocks all signals but those of a crash. A client runs at most
+ * 64 at once, and at most 16 for one endpoint; further connections wait. While `fn` blocks, deadlines and timeouts
+ * hold, and other calls and sessions go on. etcd_client_close and etcd_client_free do not wait for it, so release
+ * user_data in `drop`.
  *
  * `drop` may be NULL. It is called exactly once with user_data, on any thread: when neither this configuration nor a
  * client created from it can call `fn` any more and every call of `fn` has returned, or when this call fails.

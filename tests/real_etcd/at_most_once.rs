@@ -134,13 +134,16 @@ fn grants_revokes_and_guarded_puts_outlast_an_election() {
     assert!(leases.contains(&new_lease) && !leases.contains(&old_lease) && leases.len() <= leases_before, "{leases:?}");
 }
 
+/// The message with its prefix. The name of its method is compressed.
+const REVOKE_OF_42: &str = "\0\0\0\0\x02\x08\x2a";
+
 #[test]
 fn a_late_copy_of_a_revoke_finds_no_new_lease_with_its_id() {
     let server = EtcdServer::builder().plain().start();
     let relay = Relay::to(server.endpoint());
     let client = Client::of(&relay.endpoint());
     client.lease_grant(None, 600_000, 42).expect("a lease");
-    relay.break_next("LeaseRevoke", Fault::Delay(Gate::new()));
+    relay.break_next(REVOKE_OF_42, Fault::Delay(Gate::new()));
     client.lease_revoke(None, 42).expect("the second copy");
     assert!(relay.has_struck());
     let failure = client.lease_grant(None, 600_000, 42).expect_err("the first copy would end that lease");
@@ -158,7 +161,7 @@ fn a_revoke_that_has_timed_out_finds_no_new_lease_with_its_id() {
     let relay = Relay::to(server.endpoint());
     let client = Client::of(&relay.endpoint());
     client.lease_grant(None, 600_000, 42).expect("a lease");
-    relay.break_next("LeaseRevoke", Fault::Hold(Gate::new()));
+    relay.break_next(REVOKE_OF_42, Fault::Hold(Gate::new()));
     let failure = client.lease_revoke(Some(&Context::with_timeout_ms(200)), 42).expect_err("no time for a second copy");
     assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED, "{failure:?}");
     Client::of(&server.endpoint()).lease_revoke(None, 42).expect("a revoke");

@@ -77,7 +77,7 @@ fn a_large_scan_streams_and_outlasts_its_stream() {
     moved.set_endpoints(&[other.endpoint()]).expect("an endpoint");
     refused(scan.next_with(None), ETCD_API_FUTURE_REVISION);
 
-    // A future cannot use the socket of a blocking call.
+    // A future goes on with the stream of a blocking call, which a compaction does not end.
     let (before, scan) = (streams(&server), start(&client, &KvGet::prefix(), 0));
     let mut next = 0;
     while next < 10_000 {
@@ -85,6 +85,8 @@ fn a_large_scan_streams_and_outlasts_its_stream() {
     }
     assert_eq!(streams(&server), before + 1);
     client.kv().compact(client.kv().put("other", "").expect("a put").revision, false).expect("a compaction");
+    scan.next_async(None).finish_page().expect("no error").expect("a page");
+    client.set_endpoints(&[relay.endpoint()]).expect("an endpoint");
     refused(scan.next_async(None).finish_page(), ETCD_API_COMPACTED);
 }
 
