@@ -19,6 +19,8 @@ PAGE = Path(sys.argv[1])
 URLS = {"v2": sys.argv[2], "v3": sys.argv[3]}
 REFUSING, SILENT = refusing(), silent()
 SOURCE, DESTINATION = "migrate, by the source", "migrate, by the destination"
+# The path /etcdserverpb.Cluster/MemberList, in the Huffman code of HTTP/2.
+MEMBER_LIST = bytes.fromhex("60a924882d9dcb6571af7a8b5092d8c682d3196cce6427")
 
 
 @dataclass(frozen=True)
@@ -109,7 +111,7 @@ def cases_of_keys(protocol: str) -> list[Case]:
         prepare(protocol, f"set {key} v")
     asking = [line for line in working_lines("unsent") if not line.startswith(("watch", "health"))]
     lossy = losing(URLS[protocol], "lost")
-    without_members = losing(URLS[protocol], "/v2/members" if protocol == "v2" else "MemberList", silent_until="never")
+    without_members = losing(URLS[protocol], "/v2/members" if protocol == "v2" else MEMBER_LIST, silent_until="never")
     # The cases that wait longest come first.
     return [
         case(5, "health --timeout 6", "1 of 1 endpoints are healthy", without_members),

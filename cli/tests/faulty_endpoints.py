@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import os
 import socket
 import threading
 from urllib.parse import urlsplit
@@ -41,7 +42,7 @@ def without_tls() -> str:
     return url_of(listener).replace("http", "https")
 
 
-def losing(url: str, text: str, silent_until: str = "") -> str:
+def losing(url: str, text: str | bytes, silent_until: str = "") -> str:
     """Relays to `url`, but hangs up on each request that has `text`. With `silent_until` it drops them instead, until one has that."""
     has_healed = threading.Event()
     listener = socket.create_server(("127.0.0.1", 0))
@@ -53,7 +54,7 @@ def losing(url: str, text: str, silent_until: str = "") -> str:
                 seen = seen[-len(text) :] + data
                 if is_request and silent_until and silent_until.encode() in seen:
                     has_healed.set()
-                if not is_request or text.encode() not in seen or has_healed.is_set():
+                if not is_request or os.fsencode(text) not in seen or has_healed.is_set():
                     destination.sendall(data)
                 elif not silent_until:
                     source.shutdown(socket.SHUT_RDWR)

@@ -10,7 +10,7 @@ make_service /midway
 carry 0 /midway
 backdate /midway/
 set_ttl /midway 900
-start_relay LeaseGrant "$ETCDC" ctl lease revoke "$(lease_of /midway/)"
+start_relay "$LEASE_GRANT" "$ETCDC" ctl lease revoke "$(lease_of /midway/)"
 etcdc migrate --endpoints "$endpoints" --to "$relay" --directory-ttls /midway
 expect_code 0
 expect has /midway/ key

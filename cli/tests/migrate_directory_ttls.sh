@@ -93,7 +93,7 @@ done
 v2 set /race/first first
 carry 0 /race
 set_ttl /race 500
-python3 "$(dirname "$0")/migration/relay.py" "$ETCD_ENDPOINTS" LeaseGrant "$ETCDC" ctl put /race/theirs theirs >"$SCRATCH/relay" &
+python3 "$(dirname "$0")/migration/relay.py" "$ETCD_ENDPOINTS" "$LEASE_GRANT" "$ETCDC" ctl put /race/theirs theirs >"$SCRATCH/relay" &
 pids[1]=$!
 wait_until test -s "$SCRATCH/relay"
 etcdc migrate --endpoints "$endpoints" --to "$(<"$SCRATCH/relay")" --directory-ttls /race

@@ -1,5 +1,6 @@
 """A way to the test's etcd that can fail. The tests in ../switching use it too."""
 
+import os
 import select
 import socket
 import threading
@@ -20,7 +21,7 @@ class Relay:
 
     def break_at(self, marker, *, delivers, meanwhile):
         """The next request that contains `marker` gets no answer: its connection ends after a call of `meanwhile`."""
-        self._trap = marker.encode(), delivers, meanwhile
+        self._trap = os.fsencode(marker), delivers, meanwhile
 
     def cut(self):
         """Hangs up on every connection, also on new ones, until `mend`."""

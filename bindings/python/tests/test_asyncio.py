@@ -48,6 +48,7 @@ class Asyncio(unittest.IsolatedAsyncioTestCase, ClusterTest):
         client, connections = await self.silent_client()
         call = asyncio.create_task(client.get("/a"))
         connection = await connections.get()
+        await connection.readline()  # a connection without a request would be kept for the next call
         call.cancel()
         with self.assertRaises(asyncio.CancelledError):
             await call

@@ -25,3 +25,7 @@ lasts() {
     left=$("$ETCDC" ctl lease timetolive "$(lease_of "$1")" 2>&1 | sed -n 's/.*remaining(\([0-9]*\)s).*/\1/p')
     [ "${left:-0}" -ge "$2" ] && [ "${left:-0}" -le "$3" ]
 }
+
+# The path /etcdserverpb.Lease/LeaseGrant, in the Huffman code of HTTP/2.
+# shellcheck disable=SC2034 # the tests read it
+LEASE_GRANT=$'\x60\xa9\x24\x88\x2d\x9d\xcb\x65\x71\xaf\x9c\xa3\x41\x58\xce\x51\xa0\xb8\xac\x1d\x49'

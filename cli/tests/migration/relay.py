@@ -13,6 +13,7 @@ import threading
 
 def relay(url: str, text: str, *command: str) -> None:
     host, port = url.split("//")[1].split(":")
+    marker = os.fsencode(text)
     has_run = threading.Event()
     # A client that has waited long sends its request again on another connection, which must not overtake the command.
     turn = threading.Lock()
@@ -30,8 +31,8 @@ def relay(url: str, text: str, *command: str) -> None:
         seen = b""
         with contextlib.suppress(ConnectionError):
             while data := source.recv(65536):
-                seen = seen[-len(text) :] + data
-                if text.encode() in seen:
+                seen = seen[-len(marker) :] + data
+                if marker in seen:
                     run_command()
                 destination.sendall(data)
 

@@ -10,13 +10,15 @@ from tests.relay import Relay
 from tests.switching.python_etcd.conftest import Side
 
 HOUR = 3600
+# The path /etcdserverpb.Lease/LeaseTimeToLive, in the Huffman code of HTTP/2.
+TIME_TO_LIVE = bytes.fromhex("60a924882d9dcb6571af9ca34158ce51a0bbcd49779f39bb97")
 
 
 @contextmanager
 def guessing_client(side: Side) -> Iterator[etcd.Client]:
     """It loses etcd when it asks for a TTL."""
     with closing(Relay(side.address)) as relay:
-        relay.break_at("LeaseTimeToLive", delivers=False, meanwhile=relay.cut)
+        relay.break_at(TIME_TO_LIVE, delivers=False, meanwhile=relay.cut)
         yield side.connect(port=relay.port, read_timeout=1)
 
 
