@@ -32,7 +32,6 @@
     "Content-Type: application/json\r\nX-Etcd-Cluster-Id: 1e94da746a6e14ee\r\n" \
     "X-Etcd-Index: " index "\r\nX-Raft-Index: 1234600\r\nX-Raft-Term: 2\r\nDate: Sun, 22 Nov 2026 19:45:47 GMT\r\n"
 #define HEAD(status) HEAD_AT(status, "1234567")
-#define HEAD_OF_WATCH HEAD("200 OK") "Transfer-Encoding: chunked\r\n\r\n"
 #define LAST_CHUNK "0\r\n\r\n"
 #define EVENT_ROOM 512
 
@@ -227,8 +226,12 @@ static bool begin_watch(connection *connection, const char *path)
         waiting.before->after = connection;
         waiting.before = connection;
     }
+    /* A store with a lower index than the watcher has seen would pass for a restored one. */
+    unsigned long long index = connection->next_index > 1234567 ? connection->next_index - 1 : 1234567;
+    static char head[512];
+    int length = sprintf(head, HEAD_AT("200 OK", "%llu") "Transfer-Encoding: chunked\r\n\r\n", index);
     /* The head is a segment of its own, as it is in etcd. */
-    return reply(connection, HEAD_OF_WATCH, strlen(HEAD_OF_WATCH)) && feed_more(connection);
+    return reply(connection, head, (size_t)length) && feed_more(connection);
 }
 
 static bool handle(connection *connection, const char *method, const char *path)
