@@ -40,7 +40,8 @@ impl Client {
         callback::check_may_block()?;
         let _running = self.enter()?;
         let file = SnapshotFile::create(path)?;
-        let (context, (sender, queue)) = (Context::new(context), mpsc::channel(MAX_QUEUED_CHUNKS));
+        let context = Context::new(context);
+        let (sender, queue) = mpsc::channel(MAX_QUEUED_CHUNKS);
         let queue = &Arc::new(Mutex::new(queue));
         self.spawn(|pool| receive(self.dispatcher(pool, Some(context.clone())), endpoint, sender))?;
         let saved = self.save(queue, file, &context, progress);

@@ -27,7 +27,8 @@ impl Connector {
     /// Boxed, so that it is compiled once and adds nothing to the size of a call.
     pub fn connect<'a>(&'a self, target: &'a Target, carrier: Carrier) -> BoxFuture<'a, Result<Box<Connection>>> {
         Box::pin(async move {
-            let (origin, addresses) = (&*target.origin, target.addresses.as_ref());
+            let origin = &*target.origin;
+            let addresses = target.addresses.as_ref();
             let (Carrier::Reqwest, Address::Tcp { host, port }) = (carrier, &origin.address) else {
                 let stream = boxed_cold(|| self.open_for_http1(origin, addresses)).await?;
                 return Ok(Connection::on_hyper(stream, carrier).await);

@@ -224,7 +224,7 @@ impl Channel {
         state.silent_since.filter(|_| state.is_silent_for(limit, now))
     }
 
-    /// When bytes last arrived. While they do, the connection is alive, however long a message is.
+    /// When bytes other than a pong last arrived. While they do, the connection is alive, however long a message is.
     pub fn heard_at(&self) -> Instant {
         self.shared.state.lock().heard_at
     }
