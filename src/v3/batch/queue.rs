@@ -3,8 +3,8 @@
 //! Calls wait only in a crowd: while several others of their kind are under way, the last of which has just left. Their
 //! batch leaves when those have returned, or take longer than `latency.rs` allows. So its size follows the load.
 //!
-//! Callers often make their next call at once. So a batch that has waited for another also gives those of that one a
-//! moment to come back. They would otherwise form two groups that take turns.
+//! Callers often make their next call at once. So those of an answered batch count as a crowd if several of them come back
+//! together, and their batch gives the rest a moment. They would otherwise form groups that take turns.
 
 use std::hash::{DefaultHasher, Hasher};
 use std::sync::Arc;
@@ -24,6 +24,9 @@ use crate::v3::kv::{Footprint, KeyCall, KvRequest};
 
 /// Fewer calls gain more from being sent side by side than from sharing a request.
 const MIN_CROWD: usize = 2;
+
+/// The callers of a batch are expected back for this many times as long as its request has taken.
+const REQUEST_TIMES_FOR_RETURN: u32 = 3;
 
 /// A call waits only if it has this many times the longest wait left.
 const MIN_DELAYS_LEFT: u32 = 8;
@@ -130,7 +133,7 @@ impl Batches {
         if now < open.leaves_by && line.is_crowded() {
             return Err(open.leaves_by);
         }
-        if now < open.leaves_by && line.expected_at(now) > 0 {
+        if now < open.leaves_by && line.expected_at(now) > 0 && batch.len() > MIN_CROWD {
             return Err(open.leaves_by.min(line.expected_until));
         }
         line.close(position, now);
@@ -143,7 +146,7 @@ impl Batches {
         let time = clock::since(sent_at);
         line.latency.record(time);
         line.expected = calls;
-        line.expected_until = clock::now() + time;
+        line.expected_until = clock::now() + REQUEST_TIMES_FOR_RETURN * time;
         backoff.on_answered_batch(line.id.0, response, time);
     }
 
@@ -184,24 +187,25 @@ impl Line {
         backoff: &mut BatchBackoff,
         now: Instant,
     ) -> Option<Seat> {
-        let (may_share, is_crowded) = (backoff.admits(call), self.is_crowded());
-        if !may_share || (!is_crowded && self.open.is_empty()) {
+        let is_crowded = self.is_crowded();
+        // Its task runs after the calls that have come with this one, and ends it at once unless they are a crowd.
+        let may_open = is_crowded || self.expected_at(now) > MIN_CROWD;
+        if !backoff.admits(call) || (!may_open && self.open.is_empty()) {
             return None;
         }
-        let (delay, left) = (
-            self.latency.delay(),
-            call.deadline.map_or(Duration::MAX, |deadline| deadline.saturating_duration_since(now)),
-        );
+        let delay = self.latency.delay();
+        let left = call.deadline.map_or(Duration::MAX, |deadline| deadline.saturating_duration_since(now));
         let mut room = api.state.server_limits.room(api.cluster(), call.kind.is_write());
         room.operations = room.operations.min(backoff.max_calls(call.kind));
         let load = call.load();
         if left < MIN_DELAYS_LEFT * delay || !load.has_room_for(load, &room) {
             return None;
         }
-        let (deadline_bucket, leaves_by) = (left.as_millis().ilog2(), self.last_departure + delay);
+        let deadline_bucket = left.as_millis().ilog2();
+        let leaves_by = if is_crowded { self.last_departure + delay } else { now + delay };
         let position = match self.open.iter().position(|open| open.deadline_bucket == deadline_bucket) {
             Some(position) => position,
-            None if !is_crowded || now >= leaves_by => return None,
+            None if !may_open || now >= leaves_by => return None,
             None => {
                 self.open.push(Open { batch: Batch::start(batches, api, call, number), deadline_bucket, leaves_by });
                 self.open.len() - 1
@@ -246,7 +250,8 @@ impl Ticket<'_> {
     /// See `Turn::end_alone`.
     pub fn finish(mut self, call: &Candidate<'_>, result: Result<usize, &Error>, sent_at: Instant) -> Responder {
         let Some(batches) = self.batches.take() else { return Responder::default() };
-        let (time, mut state) = (clock::now().saturating_duration_since(sent_at), batches.0.lock());
+        let time = clock::since(sent_at);
+        let mut state = batches.0.lock();
         if let Some(line) = state.lines.get_mut(self.line).filter(|_| result.is_ok()) {
             line.latency.record(time);
         }
