@@ -67,6 +67,17 @@ mod long {
     use super::*;
     use crate::member::Protocol::V3;
 
+    #[on_both_protocols]
+    fn a_connection_that_has_rested_for_a_minute_is_not_used(protocol: Protocol) {
+        let member = protocol.member(Answers);
+        let relay = Relay::to(member.endpoint());
+        let client = protocol.client(&[relay.endpoint()]);
+        client.create("/k", "v").expect("a first write");
+        thread::sleep(Duration::from_secs(61));
+        relay.forget_connections();
+        client.create("/k", "v").expect("a new connection");
+    }
+
     #[test]
     fn a_connection_whose_handshake_has_stood_still_for_a_minute_is_not_used() {
         let gate = Gate::new();

@@ -219,6 +219,25 @@ fn what_happened_in_a_rest_is_known_before_the_next_call() {
     assert!(!after_idle(&|server| server.say_to_idle(&go_away)).0);
 }
 
+#[test]
+fn a_bandwidth_ping_costs_a_lone_call_no_write() {
+    let ping = Frame::new(PING, 0, 0, [2, 4, 16, 16, 9, 14, 7, 7]);
+    let server = ScriptedGrpc::by(move |call| match &call.body[..] {
+        b"ping" => GrpcReply::silence().frame(ping.clone()).followed_by(GrpcReply::message(b"yes")),
+        _ => GrpcReply::message(b"yes"),
+    });
+    run(async {
+        let channel = open(server.address()).await;
+        let mut written = Vec::new();
+        for question in ["warm", "none", "ping"] {
+            let before = channel.byte_counts().written();
+            call(&channel, question).await.expect("an answer").expect("taken");
+            written.push(channel.byte_counts().written() - before);
+        }
+        assert_eq!(written[1], written[2]);
+    });
+}
+
 /// Timeouts are checked only between polls, so the task must yield even if there is always input.
 #[test]
 fn a_server_that_never_pauses_does_not_stop_the_clock() {
@@ -255,6 +274,25 @@ fn a_write_that_is_dropped_before_the_task_has_sent_it_stays_unsent() {
         call(&channel, "question").await.expect("an answer").expect("taken");
     });
     assert_eq!(server.calls().iter().map(|call| &call.body[..]).collect::<Vec<_>>(), [b"question"]);
+}
+
+#[test]
+fn a_write_whose_time_has_passed_while_the_runtime_stood_still_stays_unsent() {
+    let server = ScriptedGrpc::always(GrpcReply::message(b"yes"));
+    run(async {
+        let channel = open(server.address()).await;
+        call(&channel, "question").await.expect("an answer").expect("taken");
+        turn().await;
+        let writing = tokio::spawn(async move {
+            let mut call =
+                Call::start(channel, GrpcRequest::read("/etcdserverpb.KV/Txn", "late".into(), None), MAX_SIZE);
+            tokio::time::sleep(Duration::from_millis(20)).await;
+            call.close()
+        });
+        // It runs after the write is queued and before the channel's task, as another call's log callback can.
+        tokio::spawn(async { std::thread::sleep(Duration::from_millis(250)) });
+        assert!(!writing.await.expect("no panic"), "it has left");
+    });
 }
 
 /// An idle connection lasts for a minute, and there may be many.

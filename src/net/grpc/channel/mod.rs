@@ -118,6 +118,8 @@ struct State {
     max_streams: usize,
     /// The window that responses should have.
     window: u32,
+    /// When the oldest request came that the task has not seen.
+    queued_at: Option<Instant>,
     /// When a call last came or left.
     used_at: Instant,
     /// When bytes other than the answer to a ping last arrived, or else when the connection was opened.
@@ -307,6 +309,7 @@ impl Channel {
         }
         state.count_in(demands);
         state.used_at = now;
+        state.queued_at.get_or_insert(now);
         state.silent_since.get_or_insert(now);
         if self.sharing() == Sharing::Calls && state.has_small_calls() {
             state.window = SHARED_WINDOW;
@@ -427,6 +430,7 @@ impl State {
             latest_answered: None,
             max_streams: 0,
             window: if sharing == Sharing::OneTask { EXCLUSIVE_WINDOW } else { SHARED_WINDOW },
+            queued_at: None,
             used_at: now,
             heard_at: now,
             silent_since: None,

@@ -19,12 +19,20 @@ use crate::net::grpc::upload::Message;
 use crate::net::idle::{IDLE_TIMEOUT, has_expired};
 use crate::rt::clock;
 use crate::rt::clock::Sleep;
+use crate::rt::future::BoxFuture;
+use crate::rt::turn::turn;
 
 /// The limit for the headers of a response.
 const MAX_HEADER_BYTES: u32 = 64 << 10;
 
 /// The memory that h2 may spend on small frames which wait for their stream's owner. A window full of events needs a third.
 const SMALL_FRAME_BUDGET: usize = 64 << 20;
+
+/// The size of the frame that answers a ping.
+const PONG_LEN: u64 = 17;
+
+/// A request waits for this task for longer only if the runtime stands still. A blocking caller stays for longer than this.
+const MAX_QUEUE_TIME: Duration = Duration::from_millis(100);
 
 pub(super) struct Task {
     shared: Arc<Shared>,
@@ -38,6 +46,8 @@ pub(super) struct Task {
     window: u32,
     /// How many bytes had arrived at the last look.
     read: u64,
+    /// Set during `poll_overdue_calls`.
+    turn: Option<BoxFuture<'static, ()>>,
 }
 
 impl Task {
@@ -54,6 +64,7 @@ impl Task {
             idle_timer: None,
             window,
             read: 0,
+            turn: None,
         };
         let settling = std::future::poll_fn(|context| match task.poll_connection(context) {
             Poll::Ready(failure) => Poll::Ready(Err(failure)),
@@ -88,7 +99,8 @@ impl Task {
     /// Whatever the server has said has arrived during the last poll of h2.
     fn take_news(&mut self, context: &mut Context<'_>) {
         let read = self.shared.byte_counts.read();
-        if std::mem::replace(&mut self.read, read) == read {
+        let arrived = read - std::mem::replace(&mut self.read, read);
+        if arrived == 0 {
             return;
         }
         self.watchdog.reset();
@@ -96,7 +108,7 @@ impl Task {
         let mut state = self.shared.state.lock();
         // A member that hangs on a request still answers pings.
         let is_pong = self.ping_pong.as_mut().is_some_and(|ping_pong| ping_pong.poll_pong(context).is_ready());
-        if !is_pong {
+        if !is_pong || arrived > PONG_LEN {
             state.heard_at = now;
         }
         state.silent_since = if state.owed_calls > 0 { Some(now) } else { None };
@@ -147,6 +159,20 @@ impl Task {
         }
     }
 
+    /// If a log callback has blocked the runtime since a request was queued, its caller may have returned. So the calls
+    /// first get the chance to take their requests back.
+    fn poll_overdue_calls(&mut self, context: &mut Context<'_>) -> Poll<()> {
+        let queued_at = self.shared.state.lock().queued_at.take();
+        if queued_at.is_some_and(|at| clock::since(at) >= MAX_QUEUE_TIME) {
+            self.turn = Some(Box::pin(turn()));
+        }
+        if let Some(turn) = &mut self.turn {
+            ready!(turn.as_mut().poll(context));
+            self.turn = None;
+        }
+        Poll::Ready(())
+    }
+
     fn ping(&mut self) {
         if let Some(ping_pong) = &mut self.ping_pong {
             // h2 refuses while the last one has no answer.
@@ -176,6 +202,7 @@ impl Future for Task {
     type Output = ();
 
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<()> {
+        ready!(self.poll_overdue_calls(context));
         let failure = ready!(self.poll_until_closed(context));
         self.shared.state.lock().failure = Some(failure);
         Poll::Ready(())
