@@ -28,6 +28,7 @@ pub struct Call<T> {
     admission: Admission,
     /// Whether a NULL context limits the whole call to the request timeout.
     has_default_timeout: bool,
+    may_share_request: bool,
     trace: Option<Arc<Trace>>,
 }
 
@@ -53,6 +54,7 @@ impl<T> Call<T> {
             is_write,
             admission,
             has_default_timeout: true,
+            may_share_request: false,
             trace: None,
         }
     }
@@ -108,6 +110,11 @@ impl<T> Call<T> {
     /// For a call that limits each of its requests itself.
     pub fn without_default_timeout(self) -> Call<T> {
         Call { has_default_timeout: false, ..self }
+    }
+
+    /// For a call that may be part of a batch.
+    pub fn sharing_request_if(self, may_share_request: bool) -> Call<T> {
+        Call { may_share_request, ..self }
     }
 
     pub fn is_write(&self) -> bool {
@@ -182,8 +189,8 @@ impl Client {
             matches!(call.admission, Admission::Queued(Queue::General(_))) && self.protocol() != Protocol::V3;
         let pool = if needs_permit { self.pool_for_blocking_calls.clone() } else { self.pool.unbounded() };
         let is_write = call.is_write;
-        let running = call.begin(self.dispatcher(pool, context.clone()));
-        let result = self.runtime.run(running, Limit { context: context.as_ref(), deadline });
+        let limit = Limit { context: context.as_ref(), deadline, may_share_request: call.may_share_request };
+        let result = self.runtime.run(call.begin(self.dispatcher(pool, context.clone())), limit);
         result.unwrap_or_else(|lost| Err(if is_write { lost } else { lost.not_applied() }))
     }
 

@@ -41,10 +41,11 @@ impl Client {
     pub fn kv_call(&self, call: &KvCall<'_>) -> Result<Call<Box<KvResponse>>> {
         let request = self.request_with_receipt(call)?.resent_if_guarded(call);
         let answered_by = if request.is_serializable { AnsweredBy::Member } else { AnsweredBy::Cluster };
+        let is_batched = batch::is_wanted(&self.cluster.config, &request);
         let call = Call::new(request.effect.is_write(), |Dispatcher { caller, state }| async move {
             batch::run(&state.batches, &Api { state: state.v3.clone(), caller }, &request).await
         });
-        Ok(call.in_queue(Queue::Native(answered_by)))
+        Ok(call.in_queue(Queue::Native(answered_by)).sharing_request_if(is_batched))
     }
 }
 

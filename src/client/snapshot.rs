@@ -78,7 +78,7 @@ impl Client {
     fn next_received(&self, queue: &Queue, context: &Context) -> Result<Option<Received>> {
         let queue = queue.clone();
         let receiving = Box::pin(async move { queue.lock().await.recv().await });
-        let limit = Limit { context: Some(context), deadline: context.deadline() };
+        let limit = Limit { context: Some(context), deadline: context.deadline(), may_share_request: false };
         self.runtime.run(receiving, limit).map_err(Error::not_applied)
     }
 }

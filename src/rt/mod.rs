@@ -17,6 +17,7 @@ pub mod completion;
 pub mod context;
 pub mod context_end;
 pub mod future;
+mod group_park;
 mod inbox;
 pub mod one_shot;
 pub mod ownership;

@@ -18,6 +18,7 @@ use super::callback::deferred::Deferring;
 use super::clock::RESUMED_AT;
 use super::context::Context;
 use super::future::{BoxFuture, First, first};
+use super::group_park::GroupPark;
 use super::inbox::{BoxedTask, Inbox};
 use super::reply::Reply;
 use super::spawn::spawn_boxed;
@@ -42,6 +43,7 @@ pub struct Runtime(Arc<Shared>);
 #[derive(Default)]
 struct Shared {
     inbox: Arc<Inbox>,
+    group_park: GroupPark,
     /// Whether a task may write to a socket in a way that raises SIGPIPE.
     raises_sigpipe: bool,
     state: Mutex<State>,
@@ -67,11 +69,13 @@ struct State {
 /// None only while it is dropped.
 struct Tokio(Option<tokio::runtime::Runtime>);
 
-/// When a blocking call ends at the latest, as long as the runtime runs.
+/// When a blocking call ends, as long as the runtime runs.
 #[derive(Clone, Copy)]
 pub struct Limit<'a> {
     pub context: Option<&'a Context>,
     pub deadline: Option<Instant>,
+    /// Whether it may be part of a batch, and then ends with the other calls of that.
+    pub may_share_request: bool,
 }
 
 impl Runtime {
@@ -136,7 +140,13 @@ impl Runtime {
         loop {
             let next_check = limit.context.and_then(Context::check_ownerships).map(|pause| clock::now() + pause);
             let until = [limit.deadline, next_check].into_iter().flatten().min();
-            match park::wait_until(first(pin!(ended.as_mut()), cancelled.as_mut()), until) {
+            let ended = pin!(ended.as_mut());
+            let either = first(ended, cancelled.as_mut());
+            let waited = match limit.may_share_request {
+                true => self.0.group_park.wait_until(either, until),
+                false => park::wait_until(either, until),
+            };
+            match waited {
                 Some(First::Left(())) => return,
                 None if until != limit.deadline => {}
                 None | Some(First::Right(())) => break,

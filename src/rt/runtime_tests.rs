@@ -5,7 +5,7 @@ use std::thread;
 
 use super::*;
 
-const UNLIMITED: Limit<'static> = Limit { context: None, deadline: None };
+const UNLIMITED: Limit<'static> = Limit { context: None, deadline: None, may_share_request: false };
 
 fn run<T: Send + 'static>(runtime: &Runtime, call: impl Future<Output = T> + Send + 'static) -> Result<T> {
     runtime.run(Box::pin(call), UNLIMITED)
@@ -81,8 +81,8 @@ fn a_caller_leaves_a_runtime_that_stands_still_and_its_call_then_never_runs() {
     let cancelled = Context::new(None);
     cancelled.cancel();
     for (limit, status) in [
-        (Limit { context: None, deadline: Some(clock::now()) }, Status::DeadlineExceeded),
-        (Limit { context: Some(&cancelled), deadline: None }, Status::Canceled),
+        (Limit { deadline: Some(clock::now()), ..UNLIMITED }, Status::DeadlineExceeded),
+        (Limit { context: Some(&cancelled), deadline: None, may_share_request: true }, Status::Canceled),
     ] {
         let sign = has_run.clone();
         let call = async move { sign.store(true, Ordering::Relaxed) };
@@ -102,7 +102,7 @@ fn a_caller_waits_past_its_limit_for_a_runtime_that_runs() {
         clock::sleep(2 * GRACE).await;
         7
     };
-    assert_eq!(runtime.run(Box::pin(slow), Limit { context: None, deadline: Some(clock::now()) }).ok(), Some(7));
+    assert_eq!(runtime.run(Box::pin(slow), Limit { deadline: Some(clock::now()), ..UNLIMITED }).ok(), Some(7));
 }
 
 #[test]

@@ -9,6 +9,7 @@ use super::queue::{Batches, Candidate, Ticket};
 use super::seats::{Ending, Seat};
 use crate::cluster::call::describe_interruption;
 use crate::cluster::caller::interruption;
+use crate::cluster::config::Config;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::rt::clock;
@@ -73,15 +74,25 @@ fn candidate<'a>(api: &'a Api, request: &'a KvRequest, started: Instant) -> Opti
     Some(Candidate { request, kind, footprint, context: caller.context.as_ref(), deadline: caller.deadline(started) })
 }
 
+/// Whether the settings let such a request be part of a batch.
+pub fn is_wanted(config: &Config, request: &KvRequest) -> bool {
+    match request.single_key {
+        Some(SingleKey { kind, .. }) if kind.is_write() => config.batches_writes,
+        Some(_) => config.batches_reads,
+        None => config.batches_transactions,
+    }
+}
+
 /// Returns None if the settings or the servers keep such a request out of batches.
 fn classify(api: &Api, request: &KvRequest) -> Option<(KeyCall, Option<Arc<Footprint>>)> {
-    let config = api.config();
-    if let Some(SingleKey { kind, names_lease }) = request.single_key {
-        let is_wanted = if kind.is_write() { config.batches_writes } else { config.batches_reads };
-        // Older servers check the permissions for the other keys of a lease only outside transactions.
-        return (is_wanted && !(names_lease && api.has_user())).then_some((kind, None));
+    if !is_wanted(api.config(), request) {
+        return None;
     }
-    if !config.batches_transactions || !api.may_nest_calls() {
+    if let Some(SingleKey { kind, names_lease }) = request.single_key {
+        // Older servers check the permissions for the other keys of a lease only outside transactions.
+        return (!(names_lease && api.has_user())).then_some((kind, None));
+    }
+    if !api.may_nest_calls() {
         return None;
     }
     let footprint = Footprint::of(request)?;

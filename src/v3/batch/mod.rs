@@ -20,5 +20,5 @@ mod queue;
 mod seats;
 pub mod transaction;
 
-pub use self::call::{Turn, enter, run};
+pub use self::call::{Turn, enter, is_wanted, run};
 pub use self::queue::Batches;

@@ -123,14 +123,17 @@ impl Batch {
 
     /// Also returns the load of the batch. Returns None if the call does not fit, or conflicts with another.
     pub fn join(self: &Arc<Batch>, call: &Candidate<'_>, room: &Room) -> Option<(Seat, Load)> {
-        let (claim, load) = (Claim::of(call), call.load());
+        let claim = Claim::of(call);
+        let load = call.load();
         let mut state = self.state.lock();
         let has_conflict =
             self.kind.is_write() && state.seats.iter().flatten().any(|other| claim.conflicts_with(&other.claim));
         if has_conflict || !state.load.has_room_for(load, room) {
             return None;
         }
-        let (message, context, number) = (call.request.message.clone(), call.context.cloned(), state.seats.len());
+        let message = call.request.message.clone();
+        let context = call.context.cloned();
+        let number = state.seats.len();
         state.occupied += 1;
         state.load = state.load.with(load);
         state.seats.push(Some(Occupant { message, claim, context, deadline: call.deadline, waker: None }));
@@ -175,7 +178,9 @@ impl Batch {
     /// Makes the request from the calls that are still there.
     fn make_request(&self, batches: &Arc<Batches>, api: &Api, now: Instant) -> BoxFuture<'static, Ending> {
         let state = self.state.lock();
-        let (mut messages, mut deadline, mut nested_put) = (Vec::with_capacity(state.occupied), Some(now), None);
+        let mut messages = Vec::with_capacity(state.occupied);
+        let mut deadline = Some(now);
+        let mut nested_put = None;
         let parts = state.seats.iter().map(|seat| {
             // Its call may not have noticed the end yet.
             let occupant = seat.as_ref().filter(|occupant| occupant.is_waiting(now))?;
@@ -232,7 +237,8 @@ async fn send(batches: Arc<Batches>, api: Api, line: usize, contents: Contents) 
     }
     reach(if kind.is_write() { Branch::WritesAreCombined } else { Branch::ReadsAreCombined });
     api.cluster().metrics.record_batch(messages.len());
-    let (limits, sent_at) = (&api.state.server_limits, clock::now());
+    let limits = &api.state.server_limits;
+    let sent_at = clock::now();
     let namespace = if has_namespace { &api.config().namespace } else { &Namespace::default() };
     let bound = transaction::Bound::Bytes(batches.max_response());
     let sending = async {
