@@ -12,10 +12,11 @@ math(EXPR timeout "300 + 0$ENV{ETCD_STRESS_SECONDS}")
 add_built(null_calls.h FROM scripts/generate/c-tests include/etcd_client.h scripts/generate/tables/*.py scripts/generate/documentation/*.py
     RUN scripts/generate/c-tests "${BUILT}")
 
-# loaders_lock.c loads it.
+# loaders_lock.c loads it. It is linked without the flags, because a sanitizer's runtime belongs to the program alone.
 add_built(plug_in.so FROM tests/abi/plug-in/plug_in.c tests/abi/c/*.h
-    RUN ${cc} -std=c99 -Wall -Wextra -pedantic -Werror -g -shared -fPIC "-I${STAGE}/include" ${cflags} tests/abi/plug-in/plug_in.c
-        "-L${STAGE}/lib" -letcd_client -o "${BUILT}/plug_in.so")
+    RUN ${cc} -std=c99 -Wall -Wextra -pedantic -Werror -g -fPIC "-I${STAGE}/include" ${cflags}
+        -c tests/abi/plug-in/plug_in.c -o "${BUILT}/plug_in.o"
+    COMMAND ${cc} -shared "${BUILT}/plug_in.o" "-L${STAGE}/lib" -letcd_client -o "${BUILT}/plug_in.so")
 
 # add_c_test(NAME TIER [WRAPPER...]) is for NAME.c in the current folder.
 function(add_c_test name tier)
