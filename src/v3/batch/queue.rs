@@ -90,6 +90,8 @@ struct Open {
     deadline_bucket: u32,
     /// Other calls may leave all the time, which must not put this off.
     leaves_by: Instant,
+    /// Whether it was opened to wait for calls that were under way.
+    follows_crowd: bool,
 }
 
 /// Counts a call in its line until it is dropped.
@@ -133,7 +135,8 @@ impl Batches {
         if now < open.leaves_by && line.is_crowded() {
             return Err(open.leaves_by);
         }
-        if now < open.leaves_by && line.expected_at(now) > 0 && batch.len() > MIN_CROWD {
+        let has_crowd = open.follows_crowd || batch.len() > MIN_CROWD;
+        if now < open.leaves_by && line.expected_at(now) > 0 && has_crowd {
             return Err(open.leaves_by.min(line.expected_until));
         }
         line.close(position, now);
@@ -207,7 +210,8 @@ impl Line {
             Some(position) => position,
             None if !may_open || now >= leaves_by => return None,
             None => {
-                self.open.push(Open { batch: Batch::start(batches, api, call, number), deadline_bucket, leaves_by });
+                let batch = Batch::start(batches, api, call, number);
+                self.open.push(Open { batch, deadline_bucket, leaves_by, follows_crowd: is_crowded });
                 self.open.len() - 1
             }
         };
