@@ -242,6 +242,7 @@ etcd_client *connect_to_member(const etcd_strings *urls)
     pthread_mutex_lock(&config_lock);
     must(etcd_config_set_credentials(config, NULL, NULL), "settings");
     must(etcd_config_set_log(config, ETCD_LOG_ERROR, NULL, NULL, NULL), "log");
+    must(etcd_config_set_protocol(config, ETCD_PROTOCOL_AUTO), "protocol");
     /* The first URL replaces those of the previous client. */
     etcd_status status = etcd_config_set(config, "endpoints", etcd_strings_get(urls, 0), ETCD_STRLEN, NULL);
     for (size_t i = 1; i < etcd_strings_len(urls) && status == ETCD_OK; i++)

@@ -27,8 +27,8 @@ void end_client(etcd_client *client);
 /* Ends the client of connect_to_cluster. */
 void disconnect(etcd_client *client);
 
-/* Returns a client for one member's advertised URLs, or NULL if they are unusable. It has no password or token: those URLs
- * may not be trustworthy, and the health checks need no login. */
+/* Returns a client for the URLs that members advertise, or NULL if they are unusable. It has no password or token: those URLs
+ * may not be trustworthy, and the health checks need no login. It chooses its protocol itself. */
 etcd_client *connect_to_member(const etcd_strings *urls);
 
 #endif

@@ -74,15 +74,11 @@ void *run_probe(void *argument)
 {
     struct probe *probe = argument;
     etcd_client *client = connect_to_member(probe->urls);
-    bool chooses_protocol = etcd_client_protocol(client) == ETCD_PROTOCOL_AUTO;
 
     probe->is_reachable = client && etcd_client_version(client, probe->limit, &probe->version, &probe->error) == ETCD_OK;
-    report_release(probe->releases, probe->version);
     if (probe->is_reachable) {
         ask_leader(probe, client);
-        bool has_found_no_v2 = chooses_protocol && etcd_client_protocol(client) == ETCD_PROTOCOL_V3;
-        bool may_serve_v2 = !has_found_no_v2 && !is_too_new_for_v2(probe->version);
-        bool may_crash_another = may_serve_v2 && is_any_too_new_for_v2(probe->releases);
+        bool may_crash_another = probe->must_avoid_v2 && etcd_client_protocol(client) != ETCD_PROTOCOL_V3;
         double start = now_seconds();
         if (may_crash_another) probe->is_healthy = is_healthy_over_v3(probe, client);
         else etcd_client_health(client, probe->limit, NULL, &probe->is_healthy, &probe->error);

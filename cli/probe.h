@@ -2,8 +2,6 @@
 #ifndef ETCDC_PROBE_H
 #define ETCDC_PROBE_H
 
-#include "releases.h"
-
 #include <etcd_client.h>
 
 struct probe {
@@ -13,7 +11,7 @@ struct probe {
     const etcd_strings *urls;  /* borrowed */
     const etcd_members *members; /* the cluster's members; borrowed; NULL if unknown */
     etcd_strings *own_urls;      /* what `urls` points to if there is no member list */
-    struct releases *releases;   /* shared with the other probes */
+    bool must_avoid_v2;          /* /health is a read over v2 at a member that serves it */
 
     bool is_reachable, is_healthy, is_learner;
     bool wants_login;     /* it names its leader only to a user */

@@ -26,7 +26,7 @@ void *ask_quorum(void *argument)
 {
     struct quorum *quorum = argument;
 
-    if (etcd_client_protocol(quorum->client) == ETCD_PROTOCOL_V2 && is_any_too_new_for_v2(quorum->releases)) {
+    if (etcd_client_protocol(quorum->client) == ETCD_PROTOCOL_V2 && quorum->must_avoid_v2) {
         quorum->writes = WRITES_UNSAFE;
         return NULL;
     }

@@ -2,16 +2,16 @@
 #ifndef ETCDC_QUORUM_H
 #define ETCDC_QUORUM_H
 
-#include "releases.h"
-
 #include <etcd_client.h>
+
+#include <stdbool.h>
 
 enum writes { WRITES_FAIL, WRITES_WORK, WRITES_DENIED, WRITES_NO_SPACE, WRITES_CORRUPT, WRITES_UNSAFE };
 
 struct quorum {
     etcd_client *client;
     const etcd_context *limit;
-    struct releases *releases;
+    bool must_avoid_v2;
 
     enum writes writes;
 };

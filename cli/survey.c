@@ -126,6 +126,27 @@ static etcd_context *limit_of(int64_t ms)
     return must_have(ms > 0 ? etcd_context_with_timeout_ms(NULL, ms) : etcd_context_new(NULL));
 }
 
+/* v2 crashes a member on etcd 3.6, which need not be an endpoint. A client of all members finds that out, and chooses v3. */
+static bool must_avoid_v2(const struct survey *survey, int64_t timeout_ms)
+{
+    if (survey->count < 2) return false;
+
+    etcd_strings *urls = must_have(etcd_strings_new());
+    for (size_t i = 0; i < survey->count; i++)
+        if (has_started(&survey->probes[i])) must(etcd_strings_add(urls, first_url(&survey->probes[i])), "endpoints");
+    etcd_client *client = etcd_strings_len(urls) > 1 ? connect_to_member(urls) : NULL;
+    etcd_context *limit = limit_of(timeout_ms > 0 ? timeout_ms / 4 + 1 : 0);
+    etcd_members *members = NULL;
+
+    if (client) etcd_members_list(client, limit, &members, NULL);
+    bool has_chosen_v3 = etcd_client_protocol(client) == ETCD_PROTOCOL_V3;
+    etcd_members_free(members);
+    etcd_context_free(limit);
+    end_client(client);
+    etcd_strings_free(urls);
+    return has_chosen_v3;
+}
+
 void take_survey(struct survey *survey, etcd_client *client, int64_t timeout_ms, bool wants_details)
 {
     /* Listing the members ends at half of the timeout, and asking for the leader, which lists them too, at three quarters.
@@ -139,18 +160,14 @@ void take_survey(struct survey *survey, etcd_client *client, int64_t timeout_ms,
 
     survey->count = survey->members ? etcd_members_len(survey->members) : etcd_strings_len(survey->endpoints);
     survey->probes = must_have(calloc(survey->count + 1, sizeof *survey->probes));
-    size_t started = 0;
     for (size_t i = 0; i < survey->count; i++) {
         survey->probes[i] = survey->members ? probe_of_member(limit, survey->members, i)
                                             : probe_of_endpoint(limit, etcd_strings_get(survey->endpoints, i));
         survey->probes[i].leader_limit = three_quarters;
-        survey->probes[i].releases = &survey->releases;
-        if (has_started(&survey->probes[i])) started++;
     }
-    survey->quorum.releases = &survey->releases;
-    expect_releases(&survey->releases, started, timeout_ms);
+    survey->quorum.must_avoid_v2 = must_avoid_v2(survey, timeout_ms);
+    for (size_t i = 0; i < survey->count; i++) survey->probes[i].must_avoid_v2 = survey->quorum.must_avoid_v2;
     ask_all(survey, wants_details);
-    clear_releases(&survey->releases);
     sum_up(survey);
     etcd_context_free(half);
     etcd_context_free(three_quarters);

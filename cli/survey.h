@@ -16,7 +16,6 @@ struct survey {
     struct probe *probes; /* one for each member, or without the list for each endpoint */
     size_t count, reachable, healthy;
     struct quorum quorum;
-    struct releases releases;
 
     etcd_context *details_limit;
     struct status_request *requests;

@@ -675,7 +675,7 @@ ETCD_API void etcd_config_free(struct etcd_config *config);
  * its interface, as in http://[fe80::1%25eth0]:2379. The relative path of a socket refers to the working directory at
  * the time of this call, unless the absolute path would be too long for a socket, at about 100 bytes.
  *
- * A path and a query apply only over v2. Over v3 they are ignored, and the client logs a warning.
+ * Only v2 can use a path or a query. A call over v3 to such an endpoint fails unsent, with ETCD_ERR_INVALID_ARGUMENT.
  *
  * The path is kept as a prefix. The library appends the API path, such as /v2/keys, and etcd_client_new
  * rejects an endpoint that already contains it. A query is merged into every request, as in the Go client. Keep
@@ -899,7 +899,8 @@ etcd_status etcd_config_set_new_keys_as_set(struct etcd_config *config,
  * check costs each new connection a round trip.
  *
  * A server that reports no id, such as etcd's grpc-proxy, is accepted, and a call that names its server is not checked.
- * A restore can change the id. Default: 0, with which the client takes the cluster that most endpoints belong to.
+ * A restore can change the id. Default: 0, with which a new client asks all its servers, and takes the cluster of most.
+ * If their answers leave a doubt, calls fail unsent with ETCD_ERR_CLUSTER.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
  */
@@ -940,7 +941,7 @@ ETCD_API etcd_status etcd_config_set_proxy(struct etcd_config *config, const cha
  * between them. If an upgrade removes v2, calls fail with ETCD_ERR_API_NOT_SERVED until the program creates a new
  * client. If no endpoint serves v2 but another member holds a v2 store with keys or a login, calls for keys and users
  * fail with that status too. Programs that share keys should use the same protocol: set it explicitly if any of them
- * runs during an upgrade.
+ * runs during an upgrade. Also set it if a proxy hides /v2/members, which is how the client recognises v2.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the protocol is unknown. etcd_client_new then fails and reports the
  * reason, unless a later call replaces the setting.
@@ -5533,10 +5534,11 @@ ETCD_API void etcd_server_version_free(struct etcd_server_version *v);
  * An unhealthy member is not an error: the call returns ETCD_OK and sets `healthy` to false. `healthy` is also false
  * after every failure.
  *
+ * The /health of a member that serves v2 crashes members on etcd 3.6. So a client first asks all its endpoints for their
+ * releases, and checks over v3 if it finds both kinds.
+ *
  * ETCD_ERR_INVALID_ARGUMENT: client or healthy is NULL, or endpoint is not a URL.
  * ETCD_ERR_UNSUPPORTED: the server has no /health (before etcd 2.0).
- * ETCD_ERR_API_NOT_SERVED: the member serves v2, so its /health would crash an endpoint on etcd 3.6, and the client
- * cannot ask over v3 instead. To know that, a client's first call asks all its endpoints what they are.
  * ETCD_ERR_CONNECT, ETCD_ERR_DNS, ETCD_ERR_TLS, ETCD_ERR_IO, ETCD_ERR_TIMEOUT, ETCD_ERR_HTTP_STATUS,
  * ETCD_ERR_NO_LEADER, ETCD_ERR_TOO_MANY_REDIRECTS, ETCD_ERR_BAD_REDIRECT: the given endpoint failed.
  * ETCD_ERR_CLUSTER: no endpoint was given, and none responded.
@@ -6069,6 +6071,8 @@ extern "C" {
  * applied it.
  *
  * ETCD_ERR_INVALID_ARGUMENT: client is NULL.
+ * ETCD_ERR_UNSUPPORTED: etcd serves both v2 and v3, and the protocol is ETCD_PROTOCOL_AUTO. Each store has its own users,
+ * and this call protects only one, so name that with etcd_config_set_protocol.
  * ETCD_ERR_AUTH: etcd refused the request. etcd_error_api_message returns the reason, such as "auth: No root user
  * available, please create one" or "auth: already enabled" (HTTP 409), or "Insufficient credentials" (HTTP 401).
  * The other statuses of etcd_auth_status also apply. A write that must not be retried returns the failure of its one
@@ -7185,8 +7189,7 @@ ETCD_API const char *etcd_build_info(void);
 /**
  * The response is malformed; the endpoint is probably not etcd. Or it comes from another cluster.
  *
- * Check the endpoint's port, and any proxy on the way. If a first write says that the client has read from another
- * cluster, read again and repeat the write.
+ * Check the endpoint's port, and any proxy on the way.
  */
 #define ETCD_ERR_INVALID_RESPONSE 403
 

@@ -118,8 +118,7 @@ pub const ETCD_ERR_AUTH: etcd_status = 401;
 pub const ETCD_ERR_MEMBERS: etcd_status = 402;
 /// The response is malformed; the endpoint is probably not etcd. Or it comes from another cluster.
 ///
-/// Check the endpoint's port, and any proxy on the way. If a first write says that the client has read from another
-/// cluster, read again and repeat the write.
+/// Check the endpoint's port, and any proxy on the way.
 pub const ETCD_ERR_INVALID_RESPONSE: etcd_status = 403;
 /// The response has an empty body.
 ///

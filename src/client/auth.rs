@@ -3,8 +3,11 @@
 use bytes::Bytes;
 
 use super::dispatcher::Dispatcher;
+use crate::cluster::config::Protocol;
 use crate::common::error::{Error, Result};
+use crate::common::status::Status;
 use crate::compat;
+use crate::types::maintenance::Release;
 use crate::types::role::{Permission, RangePermission, RolePrefixes};
 use crate::v2::auth;
 use crate::v2::call::run_and_decode;
@@ -12,8 +15,23 @@ use crate::v2::call::run_and_decode;
 /// Arguments are validated by v2's rules, whichever protocol is used.
 impl Dispatcher {
     pub async fn auth_enable(self) -> Result<()> {
+        let dispatcher = self.with_shared_deadline().with_protocol().await?;
+        if dispatcher.cluster().config.protocol == Protocol::Auto && dispatcher.has_both_stores().await? {
+            let text = "this cluster has a v2 store and a v3 store with separate users, and authentication would protect only \
+                        one; name it with «etcd_config_set_protocol», and turn authentication on for each";
+            return Err(Error::new(Status::Unsupported, text));
+        }
         let v2 = |caller| run_and_decode(caller, auth::enable_request(), auth::expect_success);
-        self.dispatch(v2, |api| Box::pin(compat::auth::enable(api))).await
+        dispatcher.dispatch(v2, |api| Box::pin(compat::auth::enable(api))).await
+    }
+
+    /// Every etcd 3 has a v3 store.
+    async fn has_both_stores(&self) -> Result<bool> {
+        if self.protocol() == Protocol::V3 {
+            return Ok(self.cluster().membership.facts().has_v2);
+        }
+        let release = Release::parse(&self.clone().version().await?.server);
+        Ok(release.is_none_or(|release| release >= Release([3, 0, 0])))
     }
 
     pub async fn auth_disable(self) -> Result<()> {

@@ -100,7 +100,7 @@ async fn step_after_expiry(api: Api, lease: &Lease, step: &Step) -> Result<()> {
         return Ok(());
     }
     match api.lease(LeaseCall::Get { id: lease.id, with_keys: false }).await {
-        Ok(_) if lease.session_cluster.get() == Some(&api.cluster().identity.id()) => step(api).await,
+        Ok(_) if lease.session_cluster.get() == Some(&api.cluster().membership.id()) => step(api).await,
         Err(error) if error.status() != Status::Api => Err(error),
         _ => Ok(()),
     }

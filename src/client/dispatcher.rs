@@ -1,10 +1,8 @@
 //! `Dispatcher`: one call of a client, before the protocol is chosen. Its methods are the operations of the C API, in a
 //! file for each API.
 //!
-//! Native calls always speak v3. The others speak the client's protocol, which the first of them lets
-//! `cluster/membership/protocol_choice.rs` choose.
+//! Native calls always speak v3. The others speak the client's protocol, which `cluster/membership` chooses.
 
-use std::pin::pin;
 use std::sync::Arc;
 
 use super::admission::{AsyncAdmission, Pacing};
@@ -13,26 +11,17 @@ use super::turns::Turns;
 use crate::cluster::Cluster;
 use crate::cluster::caller::{Boxed, Caller};
 use crate::cluster::config::Protocol;
-use crate::cluster::membership::protocol_choice::may_be_grpc_only;
-use crate::common::error::{Effect, Error, Finding, Outcome, Result};
-use crate::common::status::Status;
+use crate::cluster::membership::state::Need;
+use crate::common::error::Result;
+use crate::rt::clock;
 use crate::rt::clock::UptimeTimers;
 use crate::rt::context::Context;
-use crate::rt::future::join;
+use crate::rt::future::boxed_cold;
 use crate::v2::keys::call::ReadRefusal;
 use crate::v2::watch::state::WatchState;
 use crate::v3::Api;
 use crate::v3::batch::Batches;
 use crate::{compat, v3};
-
-/// What a call is about.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Subject {
-    /// Keys, users or roles, of which v2 and v3 each have their own.
-    Store,
-    /// The members, which are the same over both.
-    Members,
-}
 
 /// What the calls of a client share besides the cluster.
 #[derive(Default)]
@@ -88,93 +77,57 @@ impl Dispatcher {
         self.clone().into_v3()
     }
 
+    /// Waits until the client has a protocol. That wait and the call share one deadline.
+    pub async fn with_protocol(self) -> Result<Dispatcher> {
+        if self.protocol() != Protocol::Auto {
+            return Ok(self);
+        }
+        let dispatcher = self.with_shared_deadline();
+        boxed_cold(|| dispatcher.caller.wait_for_verdict(Need::Protocol, clock::now())).await?;
+        Ok(dispatcher)
+    }
+
+    pub fn protocol(&self) -> Protocol {
+        self.cluster().membership.protocol()
+    }
+
     /// Runs a call over the client's protocol.
     pub async fn dispatch<T>(self, v2: impl FnOnce(Caller) -> Boxed<T>, v3: impl FnOnce(Api) -> Boxed<T>) -> Result<T> {
-        let (value, _) = self.dispatch_with_effect(Effect::OneShotWrite, v2, v3).await?;
-        Ok(value)
+        let dispatcher = self.with_protocol().await?;
+        match dispatcher.protocol() {
+            Protocol::V2 => v2(dispatcher.caller).await,
+            Protocol::V3 | Protocol::Auto => v3(dispatcher.into_v3()).await,
+        }
     }
 
-    /// Like `dispatch`, for a call whose effect is known. Also returns the outcome of any copy that was sent over v2 to
-    /// a member that did not respond.
-    pub fn dispatch_with_effect<T>(
-        self,
-        effect: Effect,
-        v2: impl FnOnce(Caller) -> Boxed<T>,
-        v3: impl FnOnce(Api) -> Boxed<T>,
-    ) -> impl Future<Output = Result<(T, Outcome)>> {
-        self.dispatch_about(Subject::Store, effect, v2, v3)
-    }
-
-    /// Like `dispatch`, for a call that concerns no store. It also works where the client cannot choose between two.
+    /// Like `dispatch`, for a call that concerns no store. See `Caller::api_for_members`.
     pub async fn dispatch_about_members<T>(
         self,
+        answerer: Answerer,
         v2: impl FnOnce(Caller) -> Boxed<T>,
         v3: impl FnOnce(Api) -> Boxed<T>,
     ) -> Result<T> {
-        let (value, _) = self.dispatch_about(Subject::Members, Effect::OneShotWrite, v2, v3).await?;
-        Ok(value)
+        let (api, dispatcher) = self.for_members(answerer).await?;
+        match api {
+            Protocol::V2 => v2(dispatcher.caller).await,
+            Protocol::V3 | Protocol::Auto => v3(dispatcher.into_v3()).await,
+        }
     }
 
-    /// Like `dispatch_about_members`, for a read. It also tries v3 where it stays uncertain whether v2 is served, which
-    /// decides nothing.
-    pub async fn dispatch_to_either<T>(
-        self,
-        v2: impl FnOnce(Caller) -> Boxed<T>,
-        v3: fn(Api) -> Boxed<T>,
-    ) -> Result<T> {
-        let is_undecided = self.cluster().protocol.get() == Protocol::Auto;
-        let dispatcher = if is_undecided { self.with_shared_deadline() } else { self };
-        let error = match dispatcher.clone().dispatch_about_members(v2, v3).await {
-            Err(error) if dispatcher.cluster().protocol.get() == Protocol::Auto && may_be_grpc_only(&error) => error,
-            result => return result,
-        };
-        v3(dispatcher.into_v3()).await.map_err(|_| error)
-    }
-
-    async fn dispatch_about<T>(
-        self,
-        subject: Subject,
-        effect: Effect,
-        v2: impl FnOnce(Caller) -> Boxed<T>,
-        v3: impl FnOnce(Api) -> Boxed<T>,
-    ) -> Result<(T, Outcome)> {
-        match self.cluster().protocol.get() {
-            Protocol::V2 => return Ok((v2(self.caller).await?, Outcome::NotApplied)),
-            Protocol::V3 => return Ok((v3(self.into_v3()).await?, Outcome::NotApplied)),
-            Protocol::Auto => {}
+    pub async fn for_members(self, answerer: Answerer) -> Result<(Protocol, Dispatcher)> {
+        if self.cluster().membership.has(Need::Protocol) {
+            return Ok((self.protocol(), self));
         }
-        // The v2 and v3 requests share one deadline.
-        let dispatcher = self.with_shared_deadline();
-        let v2_result = v2(dispatcher.caller.clone()).await;
-        let v2_error = v2_result.as_ref().err();
-        let v2_outcome = v2_error.map_or(Outcome::NotApplied, Error::outcome);
-        let choosing = dispatcher.caller.choose_protocol(v2_error, effect);
-        let mut over_v3 = pin!(async { v3(dispatcher.v3()).await });
-        // A read does no harm if v3 is not chosen after all, so it does not wait for that.
-        let reads_early =
-            effect == Effect::Read && v2_error.is_some_and(|error| error.status() == Status::ApiNotServed);
-        let (chosen, early_result) = match reads_early {
-            true => join(choosing, async { Some(over_v3.as_mut().await) }).await,
-            false => (choosing.await, None),
-        };
-        match chosen {
-            Ok(Protocol::V3) if v2_result.is_ok() => return Err(protocol_conflict()),
-            Ok(Protocol::V3) => {}
-            Ok(Protocol::V2 | Protocol::Auto) => return Ok((v2_result?, Outcome::NotApplied)),
-            Err(error) if subject == Subject::Members && error.finding() == Some(Finding::SecondStore) => {}
-            Err(error) => return Err(error.with_outcome(v2_outcome)),
-        }
-        let v3_result = match early_result {
-            Some(result) => result,
-            None => over_v3.await,
-        };
-        v3_result.map(|value| (value, v2_outcome)).map_err(|error| error.with_outcome(v2_outcome))
+        let Dispatcher { caller, state } = self.with_shared_deadline();
+        let api = boxed_cold(|| caller.api_for_members(answerer == Answerer::OwnCluster)).await?;
+        Ok((api, Dispatcher { caller: caller.without_verdict(), state }))
     }
 }
 
-/// The error when two first calls race: this one reached a member that serves v2, but the other has chosen v3.
-fn protocol_conflict() -> Error {
-    let text = "this call was carried out over v2, while another one found that the cluster speaks v3, which this client keeps to \
-                from now on: repeat it";
-    Error::new(Status::ApiNotServed, text).with_outcome(Outcome::MaybeApplied)
+/// Who may answer a call about members.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Answerer {
+    OwnCluster,
+    /// Also the only cluster that answers, so that one can be set up member by member.
+    OnlyCluster,
 }

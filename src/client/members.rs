@@ -1,6 +1,6 @@
 //! The members API: lists, adds, removes and updates members, and finds the leader.
 
-use super::dispatcher::Dispatcher;
+use super::dispatcher::{Answerer, Dispatcher};
 use crate::common::error::{Error, Result};
 use crate::compat;
 use crate::types::member;
@@ -10,7 +10,8 @@ use crate::v2::members;
 
 impl Dispatcher {
     pub async fn members_list(self) -> Result<Vec<Member>> {
-        self.dispatch_to_either(
+        self.dispatch_about_members(
+            Answerer::OnlyCluster,
             |caller| run_and_decode(caller, members::list_request(), members::list),
             |api| Box::pin(compat::members::list(api)),
         )
@@ -21,10 +22,12 @@ impl Dispatcher {
     pub async fn members_add(self, argument: &str, peer_urls: Vec<String>, is_learner: bool) -> Result<Member> {
         let peer_urls = member::canonical_peer_urls(argument, peer_urls.iter().map(String::as_str))?;
         if is_learner {
-            return compat::members::add(self.into_native(), peer_urls, true).await;
+            let (_, dispatcher) = self.for_members(Answerer::OnlyCluster).await?;
+            return compat::members::add(dispatcher.into_native(), peer_urls, true).await;
         }
         let request = members::add_request(&peer_urls)?;
         self.dispatch_about_members(
+            Answerer::OnlyCluster,
             |caller| run_and_decode(caller, request, members::added),
             |api| Box::pin(compat::members::add(api, peer_urls, false)),
         )
@@ -41,6 +44,7 @@ impl Dispatcher {
     pub async fn members_remove(self, id: String) -> Result<()> {
         let request = members::remove_request(&id)?;
         self.dispatch_about_members(
+            Answerer::OwnCluster,
             |caller| run_and_decode(caller, request, members::removed),
             |api| Box::pin(compat::members::remove(api, id)),
         )
@@ -51,6 +55,7 @@ impl Dispatcher {
         let request = members::update_request(&id, &peer_urls)?;
         let peer_urls = member::canonical_peer_urls("peer_urls", peer_urls.iter().map(String::as_str))?;
         self.dispatch_about_members(
+            Answerer::OwnCluster,
             |caller| run_and_decode(caller, request, members::updated),
             |api| Box::pin(compat::members::update(api, id, peer_urls)),
         )
@@ -58,7 +63,8 @@ impl Dispatcher {
     }
 
     pub async fn members_leader(self) -> Result<Member> {
-        self.dispatch_to_either(
+        self.dispatch_about_members(
+            Answerer::OnlyCluster,
             |caller| run_and_decode(caller, members::leader_request(), members::leader),
             |api| Box::pin(async move { compat::members::leader(&api, &api.caller.all_endpoints()).await }),
         )

@@ -29,6 +29,7 @@ mod members;
 mod monitoring;
 mod other_members;
 mod probe;
+mod questions;
 mod reachability;
 pub mod settings;
 mod snapshot;
@@ -176,7 +177,7 @@ impl Client {
 
     /// Returns `Auto` until the protocol is detected.
     pub fn protocol(&self) -> Protocol {
-        self.cluster.protocol.get()
+        self.cluster.membership.protocol()
     }
 
     /// The endpoints in the shuffled order in which they are tried.

@@ -7,10 +7,11 @@ use super::sync::no_leader;
 use crate::cluster::caller::{Boxed, Destination};
 use crate::cluster::config::Protocol;
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::membership::protocol_choice::may_be_grpc_only;
+use crate::cluster::membership::state::Need;
+use crate::cluster::probe::may_be_grpc_only;
 use crate::cluster::selection::Endpoints;
 use crate::cluster::unavailable::unwrap_single_error;
-use crate::common::error::{Error, Result};
+use crate::common::error::{Error, Finding, Result};
 use crate::common::redacted_url;
 use crate::common::status::Status;
 use crate::net::url::Url;
@@ -23,7 +24,8 @@ use crate::{v2, v3};
 impl Dispatcher {
     /// Fetches the versions of the responding server and of its cluster.
     pub async fn version(self) -> Result<ServerVersion> {
-        let dispatcher = self.with_shared_deadline();
+        let need = if self.protocol() == Protocol::V2 { Need::Protocol } else { Need::Cluster };
+        let dispatcher = self.after_survey(need).await?;
         let error = match v2::call::run(&dispatcher.caller, v2::monitoring::version_request()).await {
             Ok(answered) => match v2::monitoring::decode_version(&answered.response, &answered.endpoint) {
                 Ok(version) => return Ok(version),
@@ -36,31 +38,55 @@ impl Dispatcher {
 
     /// Checks the health of `endpoint`, or of the first endpoint that responds if it is None.
     pub async fn health(self, endpoint: Option<String>) -> Result<bool> {
-        let is_single = endpoint.is_some();
-        let destination =
-            endpoint.map_or_else(|| Ok(self.caller.all_endpoints()), |url| self.single_destination(&url))?;
-        let dispatcher = self.with_shared_deadline();
-        let error =
-            match v2::call::run_at(&dispatcher.caller, destination.clone(), &v2::monitoring::health_request()).await {
+        let named = endpoint.map(|url| self.single_destination(&url)).transpose()?;
+        let is_single = named.is_some();
+        let is_endpoint = named.as_ref().is_none_or(|named| named.with_credentials);
+        let dispatcher = if is_endpoint { self.after_survey_of_others().await? } else { self.with_shared_deadline() };
+        let destination = named.unwrap_or_else(|| dispatcher.caller.all_endpoints());
+        let result = match dispatcher.cluster().membership.facts().health_may_crash_member {
+            true => dispatcher.v3().run_at(&destination, &v3::probes::Health).await.map(|answered| answered.response),
+            false => match v2::call::run_at(&dispatcher.caller, destination.clone(), &v2::monitoring::health_request())
+                .await
+            {
                 Ok(answered) => return v2::monitoring::decode_health(&answered),
-                Err(error) => error,
-            };
-        match dispatcher.fall_back_to_grpc(error, &destination, &v3::probes::Health).await {
+                Err(error) => dispatcher.fall_back_to_grpc(error, &destination, &v3::probes::Health).await,
+            },
+        };
+        match result {
             Ok(value) => value.try_into(),
             Err(error) if is_single => Err(unwrap_single_error(error)),
             Err(error) => Err(error),
         }
     }
 
+    /// For a call that asks a server about itself, and so works without a verdict too.
+    async fn after_survey(self, need: Need) -> Result<Dispatcher> {
+        let Dispatcher { caller, state } = self.with_shared_deadline();
+        caller.wait_for_survey(need).await?;
+        Ok(Dispatcher { caller: caller.without_verdict(), state })
+    }
+
+    /// Finds out whether `/health` would crash another server. A client with one server knows no other.
+    async fn after_survey_of_others(self) -> Result<Dispatcher> {
+        if !self.cluster().ring.has_one_endpoint() {
+            return self.after_survey(Need::Protocol).await;
+        }
+        let dispatcher = self.after_survey(Need::Cluster).await?;
+        let has_one_address = dispatcher.cluster().ring.current().pinned().is_none_or(|only| only.address_count() <= 1);
+        if has_one_address { Ok(dispatcher) } else { dispatcher.after_survey(Need::Protocol).await }
+    }
+
     /// Retries over gRPC if the server may speak another protocol, or lacks the HTTP path. For example, etcd's grpc-proxy
     /// reports its version only over gRPC.
     async fn fall_back_to_grpc(&self, error: Error, at: &Destination, procedure: &dyn Procedure) -> Result<Value> {
         let speaks_something_else = |status| matches!(status, Status::InvalidResponse | Status::ApiNotServed);
-        let may_serve_grpc =
-            |error: &Error| speaks_something_else(error.status()) && matches!(error.http_status(), 0 | 404 | 415);
+        let may_serve_grpc = |error: &Error| {
+            speaks_something_else(error.status()) && matches!(error.http_status(), 0 | 404 | 415)
+                || error.finding() == Some(Finding::AlpnRejected)
+        };
         let mut errors = std::iter::once(&error).chain(error.list());
         let is_worth_a_try = errors.any(may_serve_grpc) || may_be_grpc_only(&error);
-        if self.cluster().protocol.get() == Protocol::V2 || !is_worth_a_try {
+        if self.cluster().membership.protocol() == Protocol::V2 || !is_worth_a_try {
             return Err(error);
         }
         self.v3().run_at(at, procedure).await.map(|answered| answered.response).map_err(|_| error)

@@ -5,12 +5,16 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use super::other_members;
+use super::questions::Questions;
 use crate::cluster::caller::Caller;
 use crate::cluster::config::Protocol;
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::member_check::Question;
+use crate::cluster::member_check::{Question, no_answer};
+use crate::cluster::membership::report::Report;
+use crate::cluster::membership::state::Need;
 use crate::cluster::probe::{OtherMembers, Probe, V2Store, may_lack_v2};
-use crate::common::error::{Error, Finding, Result};
+use crate::common::error::{Error, Result};
+use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::net::cluster_check::ClusterIdQuery;
 use crate::net::cluster_id::{ClusterId, Reported};
@@ -38,13 +42,8 @@ impl MemberProbe {
         v3::Api { caller: caller.clone(), state: self.v3.clone() }
     }
 
-    /// Whether to ask over v2 first. A client whose only calls were native ones has no reason to.
     fn uses_v2(&self, caller: &Caller) -> bool {
-        match caller.cluster.protocol.get() {
-            Protocol::V2 => true,
-            Protocol::V3 => false,
-            Protocol::Auto => !self.has_native_calls(),
-        }
+        caller.cluster.membership.protocol() == Protocol::V2
     }
 
     /// Native calls work on a member that does not serve v2, so a failure of v2 alone must not count against it.
@@ -66,7 +65,7 @@ impl MemberProbe {
         }
         let revision = self.ask_over_v3(caller, endpoint, Question::Quorum, timeout).await?;
         // A v2 watch would take the revision for an index of its own store.
-        Ok(Some(if caller.cluster.protocol.get() == Protocol::V3 { revision } else { 0 }))
+        Ok(Some(if caller.cluster.membership.protocol() == Protocol::V3 { revision } else { 0 }))
     }
 
     /// Replaces a read that has had no answer for `patience`.
@@ -118,7 +117,7 @@ impl MemberProbe {
         v3::probes::ask(&self.api(caller), endpoint, question, timeout).await
     }
 
-    /// Turns to v3 if the question was held back because it would crash a member.
+    /// A question that passes through Raft's log needs the verdict that v2 crashes no member, and otherwise turns to v3.
     async fn ask_over_v2_if_safe(
         &self,
         caller: &Caller,
@@ -127,14 +126,17 @@ impl MemberProbe {
         timeout: Duration,
     ) -> Result<u64> {
         let began = clock::now();
-        match self.ask_over_v2(caller, endpoint, question, timeout).await {
-            Err(error) if error.finding() == Some(Finding::V2WasRemoved) && error.http_status() == 0 => {
-                self.ask_over_v3(caller, endpoint, question, timeout.saturating_sub(clock::since(began))).await?;
-                // A v2 watch would take the revision for an index of its own store.
-                Ok(0)
-            }
-            result => result,
+        let is_safe = matches!(question, Question::Running | Question::Alive)
+            || clock::timeout(timeout, caller.verdict(Need::Protocol))
+                .await
+                .map_err(|_| no_answer(endpoint, timeout))?
+                .is_ok();
+        let timeout = timeout.saturating_sub(clock::since(began));
+        if is_safe {
+            return self.ask_over_v2(caller, endpoint, question, timeout).await;
         }
+        // A v2 watch would take the revision for an index of its own store.
+        self.ask_over_v3(caller, endpoint, question, timeout).await.map(|_| 0)
     }
 
     async fn ask_over_v2(
@@ -187,17 +189,14 @@ impl Probe for MemberProbe {
         self.v2_keys.offer(path);
     }
 
-    fn serves_v2<'a>(
+    fn fill_report<'a>(
         &'a self,
         caller: &'a Caller,
-        endpoint: &'a Endpoint,
-        timeout: Duration,
-    ) -> BoxFuture<'a, Option<bool>> {
-        Box::pin(v2::not_served::serves_v2(caller.sender(), endpoint, timeout))
-    }
-
-    fn require_v3<'a>(&'a self, caller: &'a Caller, needs_release: bool) -> BoxFuture<'a, Result<()>> {
-        Box::pin(async move { self.api(caller).run(&v3::probes::ServesV3 { needs_release }).await.map(drop) })
+        server: &'a Endpoint,
+        need: Need,
+        report: &'a Mutex<Report>,
+    ) -> BoxFuture<'a, Result<()>> {
+        Box::pin(async move { Questions { caller, server, report }.ask(need).await })
     }
 
     fn list_other_members<'a>(&'a self, caller: &'a Caller) -> BoxFuture<'a, Result<OtherMembers>> {
@@ -230,14 +229,6 @@ impl ClusterIdQuery for MemberProbe {
     fn http_request(&self) -> Request {
         // The id must be that of the server which is there now.
         Request { is_uncached: true, ..v2::members::list_request() }
-    }
-
-    fn health_request(&self) -> Request {
-        v2::monitoring::health_request()
-    }
-
-    fn has_quorum(&self, channel: Arc<Channel>) -> BoxFuture<'static, Option<bool>> {
-        Box::pin(v3::probes::has_quorum(channel))
     }
 
     fn in_response(&self, message: &[u8]) -> Option<ClusterId> {

@@ -8,9 +8,8 @@ use tokio::sync::mpsc;
 use tokio::task::coop;
 
 use super::Client;
-use super::dispatcher::Dispatcher;
+use super::dispatcher::{Answerer, Dispatcher};
 use crate::cluster::call::unless_interrupted;
-use crate::cluster::config::Protocol;
 use crate::cluster::member_check;
 use crate::cluster::member_check::{QUORUM_TIMEOUT, Question};
 use crate::cluster::unavailable::cluster_unavailable;
@@ -93,13 +92,8 @@ async fn monitor(dispatcher: &Dispatcher, interval: Duration, changes: &mpsc::Se
 /// Succeeds if a quorum read does: at the endpoint that a call would try first, or at any.
 async fn probe(dispatcher: &Dispatcher, asks_all: bool) -> Result<()> {
     let cluster = dispatcher.cluster();
-    if cluster.protocol.get() == Protocol::Auto {
-        // Any call detects the protocol, which the read depends on.
-        let listed = dispatcher.with_context(within(None, Some(QUORUM_TIMEOUT))).members_list().await;
-        if cluster.protocol.get() == Protocol::Auto {
-            return listed.map(drop);
-        }
-    }
+    // The read depends on the verdict.
+    dispatcher.with_context(within(None, Some(QUORUM_TIMEOUT))).for_members(Answerer::OwnCluster).await?;
     let asked: Vec<_> = cluster.ring.current().round().take(if asks_all { usize::MAX } else { 1 }).collect();
     let checks: Vec<_> = asked
         .iter()

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::dispatcher::Dispatcher;
+use super::dispatcher::{Answerer, Dispatcher};
 use crate::cluster::call;
 use crate::cluster::call::Answered;
 use crate::cluster::caller::{Boxed, Destination};
@@ -37,7 +37,12 @@ impl Dispatcher {
         let sync = |caller, protocol| -> Boxed<()> {
             Box::pin(Dispatcher { caller, state: state.clone() }.with_shared_deadline().sync_over(protocol))
         };
-        self.dispatch_about_members(|caller| sync(caller, Protocol::V2), |api| sync(api.caller, Protocol::V3)).await
+        self.dispatch_about_members(
+            Answerer::OwnCluster,
+            |caller| sync(caller, Protocol::V2),
+            |api| sync(api.caller, Protocol::V3),
+        )
+        .await
     }
 
     #[inline(never)]

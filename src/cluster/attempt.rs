@@ -13,8 +13,8 @@ use std::time::{Duration, Instant};
 use super::call_log::{NextAttempt, VisitNumber};
 use super::endpoint::Endpoint;
 use super::failover::{Alive, Failover, OnTimeout};
-use super::first_contact::until_overtaken;
 use super::health::Proof;
+use super::membership::state::Need;
 use super::policy::Policy;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
@@ -23,7 +23,7 @@ use crate::net::message::Failure;
 use crate::net::progress::Progress;
 use crate::rt::clock;
 use crate::rt::clock::Timeout;
-use crate::rt::future::boxed_cold;
+use crate::rt::future::{BoxFuture, boxed_cold};
 
 /// How an attempt failed. This decides whether the call may be retried at the next endpoint.
 #[derive(Debug, Clone)]
@@ -67,6 +67,9 @@ pub trait Attempt: Sync {
     /// The endpoint's response, which may be a refusal.
     type Response: Send;
 
+    /// The verdict without which no request may leave.
+    const NEED: Need = Need::Cluster;
+
     fn policy(&self) -> Policy<'_> {
         Policy::of(Effect::Read)
     }
@@ -85,12 +88,6 @@ pub trait Attempt: Sync {
 
     /// Whether the caller tries another request after this failure of all endpoints, so that waiting would be wrong.
     fn has_fallback(&self, _error: &Error) -> bool {
-        false
-    }
-
-    /// Whether it may go to another endpoint too, although it was sent and its share has not ended. See
-    /// `first_contact.rs`.
-    fn is_cheap_to_repeat(&self, _endpoint: &Endpoint) -> bool {
         false
     }
 
@@ -118,23 +115,12 @@ pub(super) async fn run_attempts<A: Attempt>(
     let check_alive = |number: VisitNumber, endpoint: Arc<Endpoint>, timeout: Duration| {
         boxed_cold(move || async move { (number, attempt.is_alive(&endpoint, timeout).await) })
     };
-    let mut alive_check: Option<(VisitNumber, _)> = None;
-    let caller = failover.caller;
-    let watch_first_contact = |next: NextAttempt, endpoints| {
-        let is_cheap_to_repeat = attempt.is_cheap_to_repeat(&next.endpoint);
-        (next.number, boxed_cold(move || until_overtaken(caller, next, endpoints, is_cheap_to_repeat)))
-    };
-    let mut first_contact = None;
+    let mut alive_check: Option<(VisitNumber, BoxFuture<'_, (VisitNumber, Result<()>)>)> = None;
     let mut next_attempt = failover.next_attempt();
     loop {
         if let Some(next) = next_attempt.take() {
             attempts.is_race_to_send = failover.call_log.is_race_to_send();
             let label = Label { number: next.number, progress: next.progress.clone() };
-            first_contact = if failover.is_first_contact(&next.endpoint) {
-                Some(watch_first_contact(next.clone(), failover.round.endpoints().clone()))
-            } else {
-                None
-            };
             attempts.begin(label, run_attempt(next, failover.budget()));
         }
         failover.show_to_batch();
@@ -149,12 +135,9 @@ pub(super) async fn run_attempts<A: Attempt>(
             if failover.notice_addresses() {
                 return Poll::Ready(Event::NewShare);
             }
-            if let Some(Poll::Ready(())) = poll_if_any(&mut first_contact, context) {
-                return Poll::Ready(Event::Overtaken);
-            }
             // The result of a running check decides what follows, so the alarm waits for it.
-            if let Some(checked) = poll_if_any(&mut alive_check, context) {
-                return checked.map(Event::AliveChecked);
+            if let Some((_, check)) = &mut alive_check {
+                return check.as_mut().poll(context).map(Event::AliveChecked);
             }
             match &mut alarm {
                 Some((_, timer)) => Pin::new(timer).poll(context).map(|()| Event::Alarm),
@@ -177,9 +160,6 @@ pub(super) async fn run_attempts<A: Attempt>(
                 failover.on_sent(number);
             }
             Event::NewShare => {}
-            Event::Overtaken => {
-                next_attempt = first_contact.take().and_then(|(number, _)| failover.on_overtaken(number))
-            }
             Event::Alarm => match failover.on_timeout() {
                 OnTimeout::Start(next) => next_attempt = Some(next),
                 OnTimeout::CheckAlive(number, endpoint, timeout) => {
@@ -195,22 +175,14 @@ pub(super) async fn run_attempts<A: Attempt>(
             }
             Event::AllFailed => {
                 alive_check = None;
-                first_contact = None;
                 let error = failover.on_all_failed();
                 if attempt.has_fallback(&error) {
                     return Err(error);
                 }
-                next_attempt = boxed_cold(|| failover.next_round(error)).await?;
+                next_attempt = boxed_cold(|| failover.next_round(error, A::NEED)).await?;
             }
         }
     }
-}
-
-fn poll_if_any<F: Future>(
-    check: &mut Option<(VisitNumber, Pin<Box<F>>)>,
-    context: &mut Context<'_>,
-) -> Option<Poll<F::Output>> {
-    check.as_mut().map(|(_, check)| check.as_mut().poll(context))
 }
 
 enum Event<T> {
@@ -218,7 +190,6 @@ enum Event<T> {
     /// A write has left in one of several attempts. No other may be polled again.
     Sent(VisitNumber),
     NewShare,
-    Overtaken,
     Alarm,
     AliveChecked((VisitNumber, Result<()>)),
     AllFailed,

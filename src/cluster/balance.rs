@@ -43,7 +43,7 @@ impl Trial {
     fn new(caller: &Caller, endpoint: &Endpoint) -> Trial {
         let pool = Pool::separate();
         // A server of another cluster then only fails, and does not make the client ask which cluster is its own.
-        let endpoint = endpoint.clone().with_cluster(caller.cluster.identity.id().or(endpoint.cluster()));
+        let endpoint = endpoint.clone().with_cluster(caller.cluster.membership.id().or(endpoint.cluster()));
         Trial {
             endpoint,
             caller: Caller { pool, ..caller.clone() }.unbounded(),

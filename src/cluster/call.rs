@@ -25,7 +25,7 @@ use crate::net::deadline::MAX_SHARE;
 use crate::net::message::HttpResponse;
 use crate::rt::clock;
 use crate::rt::context::{Closing, Context};
-use crate::rt::future::{First, first};
+use crate::rt::future::{First, boxed_cold, first};
 
 /// A response, with the details that are needed to report an error about it.
 #[derive(Debug)]
@@ -53,6 +53,15 @@ pub async fn run<A: Attempt>(
     let config = caller.config();
     let context = caller.context.as_ref();
     let started = clock::now();
+    let after_verdict;
+    let mut endpoints = endpoints;
+    if !caller.cluster.membership.has(A::NEED) && caller.needs_verdict && endpoints.are_for_own_cluster() {
+        let is_ring = Arc::ptr_eq(endpoints, &caller.cluster.ring.current());
+        boxed_cold(|| caller.wait_for_verdict(A::NEED, started)).await?;
+        // The application may have replaced the endpoints meanwhile.
+        after_verdict = if is_ring { caller.cluster.ring.current() } else { endpoints.clone() };
+        endpoints = &after_verdict;
+    }
     let deadline = caller.deadline(started);
     let policy = attempt.policy();
     let is_limited = policy.length != Length::Unlimited;
@@ -140,6 +149,21 @@ pub(super) fn record(caller: &Caller, call_log: &CallLog, started: Instant, has_
     }
 }
 
+/// Records a call that has failed for want of a verdict. The survey counts as its one attempt.
+pub(super) fn record_unsent(caller: &Caller, started: Instant) {
+    if caller.batch_progress.is_some() {
+        return;
+    }
+    let call = CallRecord { duration: clock::since(started), attempts: 1, failovers: 0, has_failed: true };
+    match &caller.tally {
+        Some(tally) => _ = tally.add(call),
+        None => caller.cluster.metrics.record_call(caller.operation(), &call),
+    }
+    if let Some(trace) = &caller.trace {
+        trace.record(1, None);
+    }
+}
+
 /// Waits before a call tries again. If it is interrupted meanwhile, its error also tells of `failure`.
 pub async fn pause_after(caller: &Caller, failure: Error, pause: Duration) -> Result<()> {
     let paused = unless_interrupted(caller.context.as_ref(), &caller.cluster.closed, clock::sleep(pause)).await;
@@ -208,7 +232,7 @@ pub(super) fn interruption_error(status: Status, why: String, call_log: &mut Cal
 
 /// Builds the error of a call that both failed and was interrupted. The status is the interruption's; the list and the
 /// outcome come from the attempts.
-fn interrupted_after_failure(status: Status, why: &str, error: Error) -> Error {
+pub(super) fn interrupted_after_failure(status: Status, why: &str, error: Error) -> Error {
     let text = format!("{why}; until then: {}", error.message());
     let list = if error.list().is_empty() { vec![error.clone()] } else { error.list().to_vec() };
     let combined = Error::new(status, text).with_outcome(error.outcome()).with_list(list);

@@ -39,8 +39,8 @@ pub struct Caller {
     pub is_background: bool,
     /// Whether this is one try of `Retries`.
     pub is_retried: bool,
-    /// Whether it reads for a write that follows, so that the application never sees the result.
-    pub prepares_write: bool,
+    /// False for a call that has waited for the survey by rules of its own.
+    pub needs_verdict: bool,
     pub trace: Option<Arc<Trace>>,
     /// Set for the steps of a call that has several.
     pub tally: Option<Arc<Tally>>,
@@ -57,7 +57,7 @@ impl Caller {
             context,
             is_background: false,
             is_retried: false,
-            prepares_write: false,
+            needs_verdict: true,
             trace: None,
             tally: None,
             batch_progress: None,
@@ -102,6 +102,10 @@ impl Caller {
     /// A background caller whose requests wait for a permit.
     pub fn bounded(&self) -> Caller {
         Caller { is_background: true, ..Caller::new(self.cluster.clone(), self.pool.bounded(), None) }
+    }
+
+    pub fn without_verdict(self) -> Caller {
+        Caller { needs_verdict: false, ..self }
     }
 
     /// Sends requests over this caller's connections.

@@ -1,12 +1,14 @@
 //! An endpoint: a URL, the addresses of its name, and what the client knows about the server there.
 
-use std::net::IpAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::ops::Deref;
 use std::sync::Arc;
 
 use super::health::Health;
 use super::member_check::LastChecks;
+use crate::common::error::Result;
 use crate::net::cluster_id::ClusterId;
+use crate::net::connector::Connector;
 use crate::net::dns::addresses::{Addresses, Route};
 use crate::net::message::Target;
 use crate::net::url::{Address, Origin, Url};
@@ -56,6 +58,30 @@ impl Endpoint {
     /// For a call that names its server, and wants its answer whichever cluster it belongs to.
     pub fn for_any_cluster(&self) -> Endpoint {
         Endpoint { is_for_own_cluster: false, ..self.clone() }
+    }
+
+    /// For questions without credentials, which any cluster may answer. They go to one `address` of its name, if that is given.
+    pub fn for_survey(&self, address: Option<SocketAddr>) -> Endpoint {
+        let url = Arc::new(Url::clone(self).with_own_credentials(None));
+        let addresses = address.map(Addresses::only).or(self.addresses.clone());
+        Endpoint { url, addresses, cluster: None, ..self.for_any_cluster() }
+    }
+
+    pub fn is_for_own_cluster(&self) -> bool {
+        self.is_for_own_cluster
+    }
+
+    /// Returns the addresses of its name, or none if the library does not resolve that.
+    pub async fn look_up(&self, connector: &Connector) -> Result<Vec<SocketAddr>> {
+        let Some(addresses) = &self.addresses else { return Ok(Vec::new()) };
+        connector.look_up(self.origin(), addresses).await
+    }
+
+    /// See `Addresses::prefer`.
+    pub fn prefer(&self, address: SocketAddr) {
+        if let Some(addresses) = &self.addresses {
+            addresses.prefer(address);
+        }
     }
 
     /// The address of its name that is in use now.

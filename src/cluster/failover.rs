@@ -12,8 +12,9 @@ use super::attempt::Failed;
 use super::call_log::{CallLog, NextAttempt, VisitNumber, with_configured_url};
 use super::caller::Caller;
 use super::endpoint::{Endpoint, Server};
-use super::health::{Evidence, Proof, State, Symptom};
+use super::health::{Evidence, Proof, Symptom};
 use super::member_check::{ALIVE_TIMEOUT, MIN_CHECK_TIMEOUT, start_due_checks};
+use super::membership::state::Need;
 use super::policy::Length;
 use super::retry::{Retries, may_be_starting};
 use super::selection::Round;
@@ -425,23 +426,6 @@ impl<'a> Failover<'a> {
         OnTimeout::Wait
     }
 
-    /// Whether nothing is known about the endpoint of the newest attempt, and the call could go elsewhere.
-    pub fn is_first_contact(&self, endpoint: &Endpoint) -> bool {
-        endpoint.health().state() == State::Unknown && self.round.left() > 0 && self.limits.max_share.is_some()
-    }
-
-    /// Ends the share of an endpoint that has shown no sign of life while another has. Its attempt goes on, and it has
-    /// not failed: it may only be far away.
-    pub fn on_overtaken(&mut self, number: VisitNumber) -> Option<NextAttempt> {
-        if self.newest != Some(number) {
-            return None;
-        }
-        let slow = self.call_log.endpoint(number)?;
-        self.caller.cluster.config.log.debug(format_args!("another endpoint has answered before {}", slow.url()));
-        self.round.endpoints().pin_after(slow);
-        self.next_attempt()
-    }
-
     /// Records that a write has left in this attempt, and that the others were cancelled before they had sent it.
     pub fn on_sent(&mut self, number: VisitNumber) {
         self.call_log.keep_sent(number);
@@ -537,13 +521,17 @@ impl<'a> Failover<'a> {
 
     /// Pauses, and begins a round at the endpoints that the client has by then. Fails with `error`, which has ended the
     /// last round, if the call does not wait for its cluster or is interrupted.
-    pub async fn next_round(&mut self, error: Error) -> Result<Option<NextAttempt>> {
+    pub async fn next_round(&mut self, error: Error, need: Need) -> Result<Option<NextAttempt>> {
         if !self.limits.waits_for_ready || !may_be_starting(&error) {
             return Err(error);
         }
         self.call_log.last_round = Some(error.clone());
         let retries = self.retries.get_or_insert_with(|| Box::new(Retries::for_call()));
         retries.pause(self.caller, error.clone()).await.or(Err(error))?;
+        if self.caller.needs_verdict {
+            // The application may have replaced the endpoints. The caller of the attempts keeps the deadline.
+            self.caller.verdict_when_ready(need).await?;
+        }
         self.round = self.caller.cluster.ring.current().round();
         self.quiet = None;
         start_due_checks(self.caller, self.round.endpoints());

@@ -9,7 +9,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use super::Cluster;
-use super::config::Protocol;
 use super::endpoint::{Endpoint, Server};
 use super::last_quorum::LastQuorum;
 use super::state_log::{StateLog, Trouble};
@@ -234,10 +233,7 @@ impl Cluster {
         if !log.is_enabled(Level::Warn) {
             return;
         }
-        // A server without the v2 API has not failed if the client goes on to speak v3 with it.
-        let is_detection =
-            error.status() == Status::ApiNotServed && error.http_status() != 0 && self.protocol.get() == Protocol::Auto;
-        let own = if is_detection { None } else { self.own_endpoint(url) };
+        let own = self.own_endpoint(url);
         let now = clock::now();
         let of_endpoint = own.as_ref().and_then(|own| own.health().state_log.count_failure(Trouble::of(error), now));
         let is_cluster_down = is_last

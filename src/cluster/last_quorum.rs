@@ -61,9 +61,4 @@ impl Caller {
     pub fn recent_quorum(&self) -> Option<i64> {
         self.cluster.ring.current().round().next()?.health().last_quorum.recent_revision()
     }
-
-    /// For the read that precedes a write.
-    pub fn preparing_write(&self) -> Caller {
-        Caller { prepares_write: true, ..self.clone() }
-    }
 }

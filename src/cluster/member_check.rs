@@ -75,15 +75,13 @@ impl Check {
 #[derive(Debug, Default)]
 pub(super) struct LastChecks {
     quorum: Mutex<Option<Check>>,
-    running: Mutex<Option<Check>>,
 }
 
 impl LastChecks {
     fn of(&self, question: Question) -> Option<&Mutex<Option<Check>>> {
         match question {
             Question::Quorum => Some(&self.quorum),
-            Question::Running => Some(&self.running),
-            Question::Alive | Question::Well | Question::Login => None,
+            Question::Running | Question::Alive | Question::Well | Question::Login => None,
         }
     }
 }

@@ -12,8 +12,8 @@
 //!
 //! Three files say which server is good. `health.rs` records what is reported about each one, `selection.rs` picks the
 //! next endpoint by that, and `member_check.rs` asks one that no call has told about. `ring.rs` has the current list.
-//! `first_contact.rs` leads a new client past a silent endpoint. `nearest.rs` and `latency_ranking.rs` move the pin to
-//! the fastest. `balance.rs` leads a client back to its first choice, and `move_signal.rs` its streams.
+//! `nearest.rs` and `latency_ranking.rs` move the pin to the fastest. `balance.rs`
+//! leads a client back to its first choice, and `move_signal.rs` its streams.
 //!
 //! `membership/mod.rs` explains how a client chooses its cluster and its protocol, and what it knows of the members'
 //! releases. `probe.rs` has the questions to a server that this and the checks need.
@@ -35,7 +35,6 @@ pub mod config;
 mod denial;
 pub mod endpoint;
 mod failover;
-mod first_contact;
 pub mod given;
 pub mod health;
 pub mod last_quorum;
@@ -59,14 +58,13 @@ pub mod unavailable;
 pub mod watch;
 
 use std::collections::HashSet;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, PoisonError, RwLock};
 
 use self::config::{Config, SelectionMode};
 use self::endpoint::Endpoint;
-use self::membership::identity::Identity;
-use self::membership::protocol::ChosenProtocol;
 use self::membership::releases::Releases;
+use self::membership::state::Membership;
 use self::move_signal::Streams;
 use self::origins::Origins;
 use self::probe::Probe;
@@ -74,7 +72,6 @@ use self::ring::{Order, Ring};
 use self::state_log::StateLog;
 use self::watch::start::Starts;
 use crate::common::error::{Error, Result};
-use crate::common::log::Level;
 use crate::common::metrics::Metrics;
 use crate::common::mutex::Mutex;
 use crate::common::secrets::{Credentials, Secrets};
@@ -93,19 +90,16 @@ pub struct Cluster {
     credentials: RwLock<Option<Credentials>>,
     /// None unless writes have receipts.
     pub receipt_range: Option<ReceiptRange>,
-    pub protocol: ChosenProtocol,
     pub releases: Releases,
     /// Set once a server has reported a version that supports TTL refresh. Before etcd 2.3 a refresh empties the key.
     pub supports_refresh: AtomicBool,
-    /// Whether an endpoint has a path or a query, and no warning has said that v3 ignores it.
-    has_unreported_path: AtomicBool,
     pub ring: Ring,
     pub streams: Streams,
     pub starts_over_v2: Starts,
     pub starts_over_v3: Starts,
     /// Whether the log has said that every endpoint has failed.
     state_log: StateLog,
-    pub identity: Identity,
+    pub membership: Membership,
     pub connector: Connector,
     pub metrics: Arc<Metrics>,
     /// The passwords and tokens to remove from errors and from the log.
@@ -144,17 +138,15 @@ impl Cluster {
         Ok(Cluster {
             credentials: RwLock::new(config.credentials.take()),
             receipt_range: config.receipts.as_ref().map(|prefix| prefix.in_store(&config.namespace)).transpose()?,
-            protocol: ChosenProtocol::new(config.protocol),
             releases: Releases::default(),
             supports_refresh: AtomicBool::new(false),
-            has_unreported_path: AtomicBool::new(config.endpoints.iter().any(Url::has_path_or_query)),
             has_background_work: AtomicBool::new(false),
             ring,
             streams: Streams::default(),
             starts_over_v2: Starts::default(),
             starts_over_v3: Starts::default(),
             state_log: StateLog::default(),
-            identity: Identity::new(config.cluster_id),
+            membership: Membership::new(&config),
             connector: Connector::new(proxies, dialer, config.headers.clone(), tls, metrics.clone()),
             metrics,
             secrets,
@@ -192,22 +184,8 @@ impl Cluster {
         }
         self.origins.lock().forget(origins::LOGIN);
         let former = std::mem::replace(&mut *self.credentials.write().unwrap_or_else(PoisonError::into_inner), new);
-        self.identity.changed.notify_waiters();
+        self.membership.changed.notify_waiters();
         former
-    }
-
-    /// Call this before v3 is used. A path that was meant as a namespace would otherwise be dropped without a word.
-    pub fn warn_of_paths(&self) {
-        if self.has_unreported_path.load(Ordering::Relaxed) && self.has_unreported_path.swap(false, Ordering::Relaxed) {
-            for endpoint in self.ring.current().list().iter().filter(|endpoint| endpoint.has_path_or_query()) {
-                let text = format!(
-                    "the path and query of {} apply only to the v2 API, and this client uses v3; for a prefix of keys, \
-                     use the setting namespace or v3_root",
-                    endpoint.url()
-                );
-                self.config.log.write(Level::Warn, &text);
-            }
-        }
     }
 
     /// Other servers may be another cluster, so the client then chooses anew.
@@ -215,13 +193,12 @@ impl Cluster {
         let servers =
             || -> HashSet<_> { self.ring.current().list().iter().map(|endpoint| endpoint.origin().clone()).collect() };
         let before = servers();
-        self.has_unreported_path.store(list.iter().any(|endpoint| endpoint.has_path_or_query()), Ordering::Relaxed);
         self.ring.replace(list)?;
         if servers() != before {
-            self.identity.decide_anew();
+            self.membership.begin_anew();
             self.releases.ask_anew();
         }
-        self.identity.changed.notify_waiters();
+        self.membership.changed.notify_waiters();
         Ok(())
     }
 }

@@ -6,12 +6,15 @@ use std::time::Duration;
 use super::caller::Caller;
 use super::endpoint::Endpoint;
 use super::member_check::Question;
+use super::membership::report::Report;
+use super::membership::state::Need;
 use crate::common::error::{Error, Result};
+use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::net::cluster_check::ClusterIdQuery;
 use crate::net::cluster_id::ClusterId;
 use crate::net::exchange::Sender;
-use crate::net::message::{HttpResponse, Target};
+use crate::net::message::Target;
 use crate::rt::future::BoxFuture;
 use crate::types::maintenance::Release;
 
@@ -54,16 +57,14 @@ pub trait Probe: ClusterIdQuery + Send {
     /// Returns the error that says so if the endpoint is a member's peer port.
     fn find_peer_port<'a>(&'a self, caller: &'a Caller, endpoint: &'a Endpoint) -> BoxFuture<'a, Option<Error>>;
 
-    /// Any response counts, except that of a server without the v2 API. Returns None without one.
-    fn serves_v2<'a>(
+    /// Writes each fact into the report as it arrives. Fails unless the server has told all that `need` asks for.
+    fn fill_report<'a>(
         &'a self,
         caller: &'a Caller,
-        endpoint: &'a Endpoint,
-        timeout: Duration,
-    ) -> BoxFuture<'a, Option<bool>>;
-
-    /// Succeeds if an endpoint serves v3. With `needs_release`, it also asks for that one's release, and records it.
-    fn require_v3<'a>(&'a self, caller: &'a Caller, needs_release: bool) -> BoxFuture<'a, Result<()>>;
+        server: &'a Endpoint,
+        need: Need,
+        report: &'a Mutex<Report>,
+    ) -> BoxFuture<'a, Result<()>>;
 
     /// Asks over v3, at the client's endpoints.
     fn list_other_members<'a>(&'a self, caller: &'a Caller) -> BoxFuture<'a, Result<OtherMembers>>;
@@ -88,8 +89,9 @@ pub fn may_lack_v2(error: &Error) -> bool {
     !matches!(error.status(), Status::Timeout | Status::Connect | Status::Dns | Status::NoLeader)
 }
 
-/// Whether the response to the question for the cluster's id is that of a server without v2. A proxy that passes on only
-/// the keys API gives the same, so this is no proof.
-pub fn suggests_no_v2(response: &HttpResponse) -> bool {
-    matches!(response.http_status, 404 | 415) && ClusterId::from_headers(&response.headers).is_none()
+/// Whether a proxy for gRPC could be the cause: some close the connection, and some make a 502 of etcd's refusal. A proxy
+/// whose member is down does the same, so this is no proof that v2 is not served.
+pub fn may_be_grpc_only(error: &Error) -> bool {
+    let is_typical = |error: &Error| matches!((error.status(), error.http_status()), (Status::Io, 0) | (_, 502));
+    !error.status().is_interruption() && (is_typical(error) || error.list().iter().any(is_typical))
 }

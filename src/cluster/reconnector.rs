@@ -15,6 +15,7 @@ use super::unavailable::cluster_unavailable;
 use crate::common::backoff::Backoff;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
+use crate::rt::future::boxed_cold;
 
 /// Opens a stream at the first endpoint that responds. Also returns the errors of those that have failed before it, for
 /// `Reconnector::record`. With `hedge_after`, the next endpoint is tried beside one that takes so long.
@@ -24,6 +25,9 @@ pub async fn open<A: Attempt>(
     idle_timeout: Option<Duration>,
     hedge_after: Option<Duration>,
 ) -> Result<(A::Response, Arc<Endpoint>, Vec<Error>)> {
+    if !caller.cluster.membership.has(A::NEED) {
+        boxed_cold(|| caller.verdict(A::NEED)).await?;
+    }
     let connect_timeout = [caller.config().connect_timeout, idle_timeout].into_iter().flatten().min();
     let limits = Limits { connect_timeout, max_share: hedge_after, ..Limits::default() };
     let mut failover = Failover::new(caller, caller.cluster.ring.current().round(), Effect::Read, limits);

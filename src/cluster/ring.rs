@@ -97,6 +97,10 @@ impl Ring {
         self.state.read().unwrap_or_else(PoisonError::into_inner).current.clone()
     }
 
+    pub fn has_one_endpoint(&self) -> bool {
+        self.current().list().windows(2).all(|pair| matches!(pair, [one, other] if one.is_same_endpoint(other)))
+    }
+
     /// Installs a new list in the client's order. On an error the old list remains.
     pub fn replace(&self, list: Vec<Arc<Endpoint>>) -> Result<()> {
         let configured = Arc::new(list.clone());

@@ -42,6 +42,11 @@ impl Endpoints {
         &self.list
     }
 
+    /// False for a call that names its server.
+    pub fn are_for_own_cluster(&self) -> bool {
+        self.list.iter().any(|endpoint| endpoint.is_for_own_cluster())
+    }
+
     /// Moves the pin to the next endpoint if this failed one is pinned.
     pub fn pin_after(&self, endpoint: &Arc<Endpoint>) {
         let Some(position) = self.position_of(endpoint) else { return };

@@ -26,13 +26,8 @@ pub enum Finding {
     TlsHangup,
     /// The server supports none of the protocols that the TLS handshake has offered.
     AlpnRejected,
-    /// The server, or another member of its cluster, is too new for v2.
-    V2WasRemoved,
-    /// The endpoint does not serve v2, but another member holds a v2 store.
-    SecondStore,
-    /// A first write was refused, because the client has read from another cluster. This comes only once, so sending
-    /// the write again in parts would hide it.
-    ReadFromStrayMember,
+    /// The endpoint is the port at which members talk to each other.
+    PeerPort,
     /// A guarded overwrite has found its key missing, or newer than its guard allows. The application never gets this.
     GuardFailed,
 }

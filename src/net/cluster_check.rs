@@ -1,7 +1,6 @@
 //! Asks the server of a connection for the id of its cluster. One check covers the life of the connection. What follows
-//! from the id is decided in `cluster/membership/own_cluster.rs`.
+//! from the id is decided in `cluster/membership/connection_check.rs`.
 
-use std::pin::pin;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -21,7 +20,7 @@ use crate::rt::clock;
 use crate::rt::future::BoxFuture;
 
 /// How long a server that is known to be there may take to tell its id.
-pub const ID_QUERY_TIMEOUT: Duration = Duration::from_secs(1);
+const ID_QUERY_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// How servers are asked for their id.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -49,9 +48,6 @@ pub trait OwnCluster: Sync {
         asking: Asking,
     ) -> BoxFuture<'a, Result<()>>;
 
-    /// Fails if the client's cluster has a member that a write over v2 at `server` would crash.
-    fn require_v2_is_safe(&self, server: &Origin) -> Result<()>;
-
     /// Whether the application has set the id.
     fn is_named(&self) -> bool;
 
@@ -69,7 +65,7 @@ pub type Work = Box<dyn for<'a> FnOnce(Sender<'a>) -> BoxFuture<'a, ()> + Send>;
 impl Sender<'_> {
     /// Whether the server of an HTTP/1.1 connection must tell its id before it gets the request.
     pub(super) fn needs_cluster_check(&self, connection: &Connection, request: &Request, target: &Target) -> bool {
-        // A quorum read passes through Raft's log, and can crash a member of a cluster that no vote has looked at.
+        // A quorum read passes through Raft's log, and can crash a member of a cluster that no survey has looked at.
         let is_harmless = is_read_at_endpoint(request, target) && !request.is_quorum_read();
         !is_harmless && !self.is_proven(connection, target) && self.own_cluster.needs_check(target)
     }
@@ -87,11 +83,11 @@ impl Sender<'_> {
         request: &Request,
         target: &Target,
     ) -> Result<()> {
-        if !target.is_for_own_cluster || self.is_proven(connection, target) {
+        if self.is_proven(connection, target) {
             return Ok(());
         }
         let Some(reported) = ClusterId::from_headers(headers) else { return Ok(()) };
-        if self.own_cluster.learn(target, reported) {
+        if !target.is_for_own_cluster || self.own_cluster.learn(target, reported) {
             connection.cluster = Some(reported);
         } else if is_read_at_endpoint(request, target) {
             self.own_cluster.admit(target, Some(reported), Asking::OverHttp).await?;
@@ -109,69 +105,17 @@ impl Sender<'_> {
         }
     }
 
-    /// Like `learn_from_response`, by a request of its own. That is left out if it is no longer `needed` when its turn
-    /// comes.
-    pub async fn learn_from_query(&self, channel: &Arc<Channel>, target: &Target, needed: impl FnOnce() -> bool) {
-        let _one_at_a_time = channel.asking_for_cluster.lock().await;
-        if channel.cluster.get().is_none()
-            && needed()
-            && let Ok(Reported::Id(id)) = self.own_cluster.query().send_grpc(channel.clone()).await
-            && self.own_cluster.learn(target, id)
-        {
-            channel.cluster.set(id);
-        }
-    }
-
-    /// Asks for the id over HTTP/1.1, on the connection that the next request will take. Returns None if no answer
-    /// comes within `patience`, or longer on a slow link: a proxy may drop this request and pass on the others. Fails if
-    /// the server cannot be reached, or belongs to another cluster.
-    pub async fn learn_from_http_query(
-        &self,
-        target: &Target,
-        budget: &Budget,
-        progress: &Progress,
-        patience: Duration,
-    ) -> Result<Option<HttpResponse>> {
-        let request = self.own_cluster.query().http_request();
-        let target = target.with_path(&request.path);
-        let mut asking = pin!(self.send(&request, &target, budget, progress));
-        // Connecting has the limits of the attempt, so the patience counts only once the request has left.
-        let mut waited = Duration::ZERO;
-        loop {
-            let was_sent = progress.is_sent();
-            // The answer may take as long as connecting has taken, and giving up would cost another connection.
-            let limit = if was_sent { patience.max(waited) } else { patience };
-            waited = waited.saturating_add(limit);
-            match clock::timeout(limit, asking.as_mut()).await {
-                Ok(Ok(response)) => return Ok(Some(response)),
-                Ok(Err(Failure::NotSent(error))) => return Err(error),
-                Ok(Err(Failure::Unknown(_))) => return Ok(None),
-                Err(_) if was_sent => return Ok(None),
-                Err(_) => {}
-            }
-        }
-    }
-
     /// Fetches the cluster id over HTTP/1.1, and fails if it is another cluster's.
     pub fn check_cluster_id<'a>(&'a self, target: &'a Target, budget: &'a Budget) -> BoxFuture<'a, Result<()>> {
         Box::pin(async move {
-            let mut reported = ClusterId::from_headers(&self.ask_for_cluster_id(target, budget).await?.headers);
+            let response = self.ask(self.own_cluster.query().http_request(), target, budget).await?;
+            let mut reported = ClusterId::from_headers(&response.headers);
             if reported.is_none() && target.cluster.is_some() {
                 // A server without the v2 API still serves `/version` and `/health`, but reports its id only over gRPC.
                 reported = clock::timeout(ID_QUERY_TIMEOUT, self.fetch_cluster_id_by_grpc(target)).await.ok().flatten();
             }
             self.own_cluster.admit(target, reported, Asking::OverHttp).await
         })
-    }
-
-    /// Returns a response that has the id in a header, if the server serves v2.
-    pub async fn ask_for_cluster_id(&self, target: &Target, budget: &Budget) -> Result<HttpResponse> {
-        self.ask(self.own_cluster.query().http_request(), target, budget).await
-    }
-
-    pub async fn is_healthy_over_http(&self, target: &Target) -> bool {
-        let request = self.own_cluster.query().health_request();
-        self.ask(request, target, &Budget::default()).await.is_ok_and(|response| response.http_status == 200)
     }
 
     /// Sends a request of the client's own without credentials, to whichever cluster is there.
@@ -207,7 +151,7 @@ impl Sender<'_> {
         let reported = result.map_err(|error| self.explain_grpc_error(error, target, "before the answer"))?;
         self.own_cluster.admit(target, reported.id(), Asking::OverGrpc).await?;
         // A server that cannot tell yet takes no write either. It is asked again before the next request.
-        if reported != Reported::NotYet
+        if !matches!(reported, Reported::NotYet(_))
             && let Some(cluster) = reported.id().or(self.own_cluster.expected_id(target))
         {
             channel.cluster.set(cluster);
@@ -225,12 +169,6 @@ fn is_read_at_endpoint(request: &Request, target: &Target) -> bool {
 pub trait ClusterIdQuery: Sync {
     /// A request whose response has the id in a header.
     fn http_request(&self) -> Request;
-
-    /// A request that is answered with 200 only by a member that has a quorum.
-    fn health_request(&self) -> Request;
-
-    /// The same question over gRPC. None means that it cannot be asked there.
-    fn has_quorum(&self, channel: Arc<Channel>) -> BoxFuture<'static, Option<bool>>;
 
     /// The id in the header of any gRPC response.
     fn in_response(&self, message: &[u8]) -> Option<ClusterId>;

@@ -5,6 +5,7 @@ use std::fmt;
 use std::num::NonZeroU64;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use super::grpc::status::Refusal;
 use super::http::headers::{Headers, Name};
 use super::url::Origin;
 use crate::common::error::{Error, Result};
@@ -76,17 +77,17 @@ impl SharedClusterId {
 }
 
 /// What a server says when it is asked for the id of its cluster over gRPC.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug)]
 pub enum Reported {
     Id(ClusterId),
     /// It is a proxy, or not etcd.
     Nothing,
     /// It is starting, is a learner, or is a proxy without a member.
-    NotYet,
+    NotYet(Refusal),
 }
 
 impl Reported {
-    pub fn id(self) -> Option<ClusterId> {
-        if let Reported::Id(id) = self { Some(id) } else { None }
+    pub fn id(&self) -> Option<ClusterId> {
+        if let Reported::Id(id) = self { Some(*id) } else { None }
     }
 }

@@ -23,7 +23,6 @@ use crate::common::error::{Error, Finding, Result};
 use crate::common::metrics::Metrics;
 use crate::common::simulation;
 use crate::common::status::Status;
-use crate::rt::clock;
 use crate::rt::future::BoxFuture;
 
 /// Lets the kernel detect a dead host: it probes a silent connection every few seconds, and drops it after 30 seconds
@@ -86,27 +85,14 @@ impl Connector {
         }
     }
 
-    /// Returns None if the lookup fails, or a connection to `origin` needs none.
-    pub async fn addresses_of(&self, origin: &Origin) -> Option<Vec<SocketAddr>> {
-        match (&origin.address, self.proxies.via(origin)) {
-            (Address::Tcp { host, port }, Ok(None)) if self.dialer.is_none() => {
-                Some(self.resolver.resolve(host, *port).await.ok()?.addresses)
-            }
-            _ => None,
-        }
-    }
-
-    /// Looks up a name, records its `addresses`, and returns how many servers it leads to. A server can have an address of
-    /// each family. Where a dialer or a proxy resolves the name, it counts as one.
-    pub async fn count_servers(&self, origin: &Origin, addresses: &Addresses) -> Result<usize> {
-        let Address::Tcp { host, port } = &origin.address else { return Ok(1) };
+    /// Looks up a name, records its `addresses`, and returns them. Returns none where a dialer or a proxy resolves it.
+    pub async fn look_up(&self, origin: &Origin, addresses: &Addresses) -> Result<Vec<SocketAddr>> {
+        let Address::Tcp { host, port } = &origin.address else { return Ok(Vec::new()) };
         if self.dialer.is_some() || self.proxies.via(origin)?.is_some() {
-            return Ok(1);
+            return Ok(Vec::new());
         }
         let resolution = self.resolver.resolve(host, *port).await.map_err(|error| dns_error(origin, host, &error))?;
-        let all = addresses.arrange(&resolution.addresses);
-        let v4_count = all.iter().filter(|address| address.is_ipv4()).count();
-        Ok(v4_count.max(all.len() - v4_count))
+        Ok(addresses.arrange(&resolution.addresses))
     }
 
     /// Sets up TLS, if the origin has it and the dialer has not done so.
@@ -157,20 +143,6 @@ impl Connector {
             Failure::NotSent(_) => Failure::NotSent(advice::tls_required(origin)),
             Failure::Unknown(_) => Failure::Unknown(advice::tls_required(origin)),
         }
-    }
-
-    /// Whether the server negotiates only HTTP/2 over TLS. Some such servers refuse a handshake that offers HTTP/1.1.
-    /// Go's gRPC servers accept it and then close the connection silently.
-    pub async fn speaks_only_http2(&self, origin: &Origin, addresses: Option<&Arc<Addresses>>) -> bool {
-        let negotiates = async |alpn| {
-            let transport =
-                self.tunnel(origin, addresses, alpn, &unchanged).await.ok().filter(|opened| !opened.is_secured)?;
-            let stream = self.tls.connect(origin, transport, alpn).await.ok()?;
-            Some(stream.get_ref().1.alpn_protocol().is_some())
-        };
-        let probe =
-            async { negotiates(Alpn::Http2).await == Some(true) && negotiates(Alpn::Http1).await != Some(true) };
-        origin.scheme.is_encrypted() && clock::timeout(PROTOCOL_PROBE_TIMEOUT, Box::pin(probe)).await.unwrap_or(false)
     }
 
     /// Returns the cURL options for a connection to `origin`.
@@ -392,6 +364,7 @@ fn connect_error(status: Status, origin: &Origin, why: impl std::fmt::Display) -
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::rt::clock;
 
     #[test]
     fn only_the_ports_of_urls_without_one_are_worth_a_hint() {

@@ -128,19 +128,12 @@ impl Sender<'_> {
             let outgoing = Outgoing { request, target, via: via.as_ref(), extra_headers: &self.headers_for(target) };
             let carrier = carrier::choose(self.carrier, self.connector.is_direct(&target.origin), request, target);
             let way = Way { peer, target, carrier, budget, started };
-            let judged_for = self.own_cluster.expected_id(target);
             let mut checks_left = MAX_CLUSTER_CHECKS;
             loop {
                 let mut connection = self.connection(way).await.map_err(|error| failure(error, progress))?;
                 if self.needs_cluster_check(&connection, request, target) {
                     let verifying = boxed_cold(|| self.verified_connection(connection, way, &mut checks_left));
                     connection = verifying.await.map_err(|error| failure(error, progress))?;
-                    // A vote has moved the client while it connected, so the request was judged for another cluster.
-                    if connection.cluster != judged_for {
-                        self.own_cluster
-                            .require_v2_is_safe(&target.origin)
-                            .map_err(|error| failure(error, progress))?;
-                    }
                 }
                 let written_before = connection.byte_counts().written();
                 let read_before = connection.byte_counts().read();

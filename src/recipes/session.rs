@@ -82,7 +82,7 @@ impl Session {
 
     fn start(client: Arc<Client>, term: Term, is_resumed: bool) -> Result<Arc<Session>> {
         let (lease, leases) = (Lease::new(term), &client.state.v3.leases);
-        _ = lease.session_cluster.set(client.cluster.identity.id());
+        _ = lease.session_cluster.set(client.cluster.membership.id());
         if is_resumed {
             leases.forget_ended(lease.id);
         }

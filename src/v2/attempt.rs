@@ -1,7 +1,6 @@
 //! One attempt at one endpoint: sends the request, follows redirects and classifies the result. The debug log shows the
 //! request as a cURL command.
 
-use std::future::ready;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
@@ -13,21 +12,19 @@ use crate::cluster::endpoint::Endpoint;
 use crate::cluster::health::Proof;
 use crate::cluster::member_check;
 use crate::cluster::member_check::Question;
-use crate::cluster::membership::protocol_choice::may_be_grpc_only;
-use crate::cluster::membership::requests::{NextRequest, RequestKind};
+use crate::cluster::membership::state::Need;
 use crate::cluster::policy::{Policy, Source};
+use crate::cluster::probe::may_be_grpc_only;
 use crate::cluster::selection::Endpoints;
-use crate::common::error::{Error, Finding};
+use crate::common::error::Error;
 use crate::common::log::Level;
 use crate::common::secrets::Credentials;
 use crate::common::status::Status;
 use crate::net::body::StreamingResponse;
-use crate::net::cluster_check::Asking;
 use crate::net::cluster_id::ClusterId;
 use crate::net::connector::Connector;
 use crate::net::deadline::Budget;
 use crate::net::exchange::Sender;
-use crate::net::http::error::grpc_only_error;
 use crate::net::message::{Failure, HttpResponse, Request, Target, means_later_or_elsewhere};
 use crate::net::progress::Progress;
 use crate::net::tls;
@@ -35,7 +32,6 @@ use crate::net::url::{Address, Origin};
 use crate::rt::clock;
 use crate::rt::future::boxed_cold;
 use crate::types::api_code::RAFT_INTERNAL;
-use crate::types::key_path::ABSENT_KEY;
 use crate::v2;
 
 /// Timeout of a request that only diagnoses a failure that is already known.
@@ -49,11 +45,12 @@ pub struct HttpAttempt<'a> {
     credentials: Option<Credentials>,
     /// The configured endpoints: a redirect to one of them may carry credentials.
     endpoints: &'a Endpoints,
-    is_check: bool,
 }
 
 impl Attempt for HttpAttempt<'_> {
     type Response = HttpResponse;
+
+    const NEED: Need = Need::Protocol;
 
     fn policy(&self) -> Policy<'_> {
         let usual = Policy { subject: self.request.path.as_bytes(), ..Policy::of(self.request.effect) };
@@ -94,17 +91,9 @@ impl Attempt for HttpAttempt<'_> {
 
     /// Only calls that concern no keys fall back to gRPC.
     fn has_fallback(&self, error: &Error) -> bool {
-        self.caller.cluster.protocol.get() != Protocol::V2
+        self.caller.cluster.membership.protocol() != Protocol::V2
             && !self.request.path.starts_with(&*self.caller.config().keys.prefix)
             && may_be_grpc_only(error)
-    }
-
-    /// The server says nothing before it has the request, so only a read can be repeated. With a password it costs etcd
-    /// a hash.
-    fn is_cheap_to_repeat(&self, endpoint: &Endpoint) -> bool {
-        self.caller.cluster.protocol.get() == Protocol::Auto
-            && !self.request.effect.is_write()
-            && self.credentials_of(endpoint).is_none()
     }
 
     async fn is_alive(&self, endpoint: &Endpoint, timeout: Duration) -> Result<(), Error> {
@@ -115,12 +104,7 @@ impl Attempt for HttpAttempt<'_> {
 impl<'a> HttpAttempt<'a> {
     pub fn new(caller: &'a Caller, request: &'a Request, endpoints: &'a Endpoints) -> HttpAttempt<'a> {
         let credentials = caller.cluster.credentials();
-        HttpAttempt { caller, sender: caller.sender(), request, credentials, endpoints, is_check: false }
-    }
-
-    /// For the client's own request to one member.
-    pub fn for_check(caller: &'a Caller, request: &'a Request, endpoints: &'a Endpoints) -> HttpAttempt<'a> {
-        HttpAttempt { is_check: true, ..HttpAttempt::new(caller, request, endpoints) }
+        HttpAttempt { caller, sender: caller.sender(), request, credentials, endpoints }
     }
 
     /// Does not send the client's user name and password.
@@ -136,24 +120,14 @@ impl<'a> HttpAttempt<'a> {
         progress: &Progress,
     ) -> Result<(StreamingResponse, Target), Failed> {
         let mut target = self.first_target(endpoint);
-        let request = NextRequest { kind: self.kind(), asking: Asking::OverHttp, endpoint, budget, progress };
-        let ticket = match self.caller.before_request(request).await {
-            Ok(ticket) => ticket,
-            Err(Failed::NotSent(error)) => {
-                return Err(boxed_cold(|| self.failed(Failure::NotSent(error), &target, endpoint, budget)).await);
-            }
-            Err(failed) => return Err(failed),
-        };
         let mut redirects_followed = 0;
         loop {
             self.log_request(self.request, &target);
             let streaming = match self.sender.send_streaming(self.request, &target, budget, progress).await {
                 Ok(streaming) => streaming,
-                Err(failure) => return Err(boxed_cold(|| self.failed(failure, &target, endpoint, budget)).await),
+                Err(failure) => return Err(boxed_cold(|| self.failed(failure, &target)).await),
             };
             if !redirect::is_redirect(streaming.http_status) {
-                let headers = &streaming.headers;
-                self.caller.after_response(ticket, || ClusterId::from_headers(headers)).await?;
                 return Ok((streaming, target));
             }
             let completed = self.sender.read_body(streaming, &target, progress).await;
@@ -184,24 +158,6 @@ impl<'a> HttpAttempt<'a> {
             return Ok(response);
         }
         self.classify_error_response(response, endpoint, target, budget).await
-    }
-
-    fn kind(&self) -> RequestKind {
-        let path = &self.request.path;
-        if self.is_check {
-            let is_logged = self.request.is_quorum_read() || *path == v2::monitoring::HEALTH_PATH;
-            if is_logged { RequestKind::LoggedCheck } else { RequestKind::Check }
-        } else if self.request.effect.is_write() {
-            if path.starts_with(v2::members::PATH) { RequestKind::Upkeep } else { RequestKind::Write }
-        } else if *path == v2::monitoring::HEALTH_PATH {
-            RequestKind::Health
-        } else if self.request.is_quorum_read() {
-            RequestKind::LoggedRead
-        } else if path.starts_with(&*self.caller.config().keys.prefix) && !path.ends_with(ABSENT_KEY) {
-            RequestKind::Read
-        } else {
-            RequestKind::Inquiry
-        }
     }
 
     fn log_request(&self, request: &Request, target: &Target) {
@@ -310,38 +266,35 @@ impl<'a> HttpAttempt<'a> {
             ));
         }
         if not_served::is_grpc_only(&response) {
-            return Err(
-                boxed_cold(|| self.not_served(ready(not_served::grpc_only_error(target)), endpoint, budget)).await
-            );
+            return Err(self.not_served(not_served::grpc_only_error(target)));
         }
         if self.request.path != monitoring::VERSION_PATH && not_served::is_not_served(&response) {
-            return Err(boxed_cold(|| {
-                self.not_served(self.diagnose_missing_v2(endpoint, target, budget), endpoint, budget)
-            })
-            .await);
+            return Err(self.not_served(boxed_cold(|| self.diagnose_missing_v2(endpoint, target, budget)).await));
         }
         Ok(response)
     }
 
     /// Explains and classifies a request that got no response.
-    async fn failed(&self, failure: Failure, target: &Target, endpoint: &Endpoint, budget: &Budget) -> Failed {
+    async fn failed(&self, failure: Failure, target: &Target) -> Failed {
         let failure = self.sender.connector.explain_failure(failure, &target.origin).await;
-        let (Failure::NotSent(error) | Failure::Unknown(error)) = &failure;
-        let is_cut_off = error.status() == Status::Io || error.finding() == Some(Finding::AlpnRejected);
-        let may_be_grpc = is_cut_off && self.caller.cluster.protocol.get() == Protocol::Auto;
-        if may_be_grpc && self.sender.connector.speaks_only_http2(&target.origin, None).await {
-            return self.not_served(ready(grpc_only_error(target)), endpoint, budget).await;
-        }
         match Failed::classify(failure, self.request.effect) {
-            Failed::NotSent(error) if error.status() == Status::ApiNotServed => {
-                self.not_served(ready(error), endpoint, budget).await
-            }
+            Failed::NotSent(error) => self.not_served(error),
             failed => failed,
         }
     }
 
-    async fn not_served(&self, diagnosis: impl Future<Output = Error>, endpoint: &Endpoint, budget: &Budget) -> Failed {
-        self.caller.on_v2_not_served(diagnosis, endpoint, self.endpoints, budget).await
+    /// The call moves on, because another endpoint may serve v2.
+    fn not_served(&self, error: Error) -> Failed {
+        let cluster = &self.caller.cluster;
+        let has_chosen_v2 = cluster.membership.protocol() == Protocol::V2 && cluster.config.protocol == Protocol::Auto;
+        if !has_chosen_v2 || error.status() != Status::ApiNotServed {
+            return Failed::NotSent(error);
+        }
+        Failed::NotSent(error.with_message(format!(
+            "{}. This client began with v2 and keeps to it, since what is stored there is not to be found over v3: take over the \
+             data, and then make a new client",
+            error.message()
+        )))
     }
 }
 

@@ -5,12 +5,13 @@ use std::time::Duration;
 
 use super::attempt::HttpAttempt;
 use super::failure::RequestInfo;
-use crate::cluster::attempt::Failed;
+use crate::cluster::attempt::{Attempt, Failed};
 use crate::cluster::call;
 use crate::cluster::call::Answered;
 use crate::cluster::caller::{Boxed, Caller, Destination};
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::member_check::no_answer;
+use crate::cluster::selection::Endpoints;
 use crate::common::error::{Error, Quoted, Result};
 use crate::common::status::Status;
 use crate::net::body::StreamingResponse;
@@ -58,7 +59,7 @@ pub enum WatchReply {
 /// Sends a request to one member, without failover.
 pub async fn send(caller: &Caller, endpoint: &Endpoint, request: &Request, timeout: Duration) -> Result<HttpResponse> {
     let endpoints = caller.cluster.ring.current();
-    let attempt = HttpAttempt::for_check(caller, request, &endpoints);
+    let attempt = HttpAttempt::new(caller, request, &endpoints);
     match send_and_wait(&attempt, endpoint, timeout, timeout).await? {
         WatchReply::Complete(response) => Ok(response),
         WatchReply::Pending(_) => {
@@ -66,6 +67,19 @@ pub async fn send(caller: &Caller, endpoint: &Endpoint, request: &Request, timeo
             Err(Error::new(Status::Timeout, text).at(endpoint.url()))
         }
     }
+}
+
+/// Like `send`, without the client's credentials, and within the limits of `budget`.
+pub async fn send_anonymously(
+    caller: &Caller,
+    server: &Endpoint,
+    request: &Request,
+    budget: &Budget,
+) -> Result<HttpResponse> {
+    // A redirect to an endpoint would get the credentials in its URL.
+    let no_endpoints = Endpoints::in_order(Vec::new(), Vec::new());
+    let attempt = HttpAttempt::new(caller, request, &no_endpoints).without_credentials();
+    attempt.run(server, budget, &Progress::default()).await.map_err(Failed::into_error)
 }
 
 /// Like `send`, for a watch. A missing head is an error and not `Pending`: the request may still be in transit.
@@ -77,7 +91,7 @@ pub async fn send_watch(
     body_timeout: Duration,
 ) -> Result<WatchReply> {
     let endpoints = caller.cluster.ring.current();
-    let attempt = HttpAttempt::for_check(caller, request, &endpoints);
+    let attempt = HttpAttempt::new(caller, request, &endpoints);
     send_and_wait(&attempt, endpoint, timeout, body_timeout).await
 }
 
@@ -108,7 +122,7 @@ pub async fn send_for_head(
     timeout: Duration,
 ) -> Result<HttpResponse> {
     let endpoints = caller.cluster.ring.current();
-    let attempt = HttpAttempt::for_check(caller, request, &endpoints);
+    let attempt = HttpAttempt::new(caller, request, &endpoints);
     let budget = Budget::for_one_member(timeout);
     let progress = Progress::default();
     let sending = async {

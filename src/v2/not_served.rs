@@ -4,12 +4,10 @@
 //! The endpoint may also be a member's peer port. Up to etcd 3.5 that port serves gRPC to clients, so a client would
 //! silently choose v3 there and see a different store than at the client port.
 
-use std::time::Duration;
-
+use super::json;
 use super::json::Value;
-use super::{json, members};
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::membership::protocol::FIRST_WITHOUT_V2;
+use crate::cluster::membership::verdict::FIRST_WITHOUT_V2;
 use crate::common::error::{Error, Finding};
 use crate::common::redacted_url;
 use crate::common::status::Status;
@@ -59,24 +57,11 @@ pub fn error(target: &Target, version: Option<&str>) -> Error {
     Error::new(Status::ApiNotServed, format!("v2 API is not served by {origin}{shown}: {advice}"))
         .at(&origin)
         .with_http_status(404)
-        .with_finding(was_removed.then_some(Finding::V2WasRemoved))
 }
 
 pub fn major_and_minor(version: &str) -> Option<(u32, u32)> {
     let mut parts = version.split('.').map(str::parse);
     Some((parts.next()?.ok()?, parts.next()?.ok()?))
-}
-
-/// Any response counts, except that of a server without the API. Returns None without one.
-pub async fn serves_v2(sender: Sender<'_>, endpoint: &Endpoint, timeout: Duration) -> Option<bool> {
-    let request = members::list_request();
-    let target = endpoint.request_target(endpoint.path_and_query(&request.path, &request.query));
-    let limit = Some(timeout);
-    let budget = Budget { header_timeout: limit, connect_timeout: limit, may_resend: true, ..Budget::default() };
-    // Separate progress: this request does not affect the call's outcome.
-    let progress = Progress::default();
-    let response = sender.send(&request, &target, &budget, &progress).await.ok()?;
-    Some(!is_not_served(&response) && !is_grpc_only(&response))
 }
 
 /// The path at which a peer port lists the members. Client ports do not serve it.
@@ -119,5 +104,5 @@ pub fn peer_port_error(target: &Target, response: &HttpResponse) -> Option<Error
         format!("use its client URLs: {}", redacted_url::list(&urls))
     };
     let text = format!("{origin} is etcd's peer port, where its members talk to each other; {advice}");
-    Some(Error::new(Status::InvalidResponse, text).at(&origin))
+    Some(Error::new(Status::InvalidResponse, text).at(&origin).with_finding(Some(Finding::PeerPort)))
 }

@@ -96,7 +96,9 @@ impl EndpointAttempt<'_> {
 
     /// Returns the keys whose right to read is left to comparisons.
     async fn ask_for_rights_or_compare<'s>(&self, survey: &'s Survey<'s>) -> Result<&'s [Keys<'s>]> {
-        if !self.api.has_user() {
+        let hides_rights =
+            [&survey.small_reads, &survey.large_reads, &survey.writes].iter().any(|keys| !keys.is_empty());
+        if !hides_rights || !self.may_have_narrow_rights().await? {
             // Such a client has all rights or none, so any one stands for all.
             return Ok(if survey.shows_a_right() { &[] } else { survey.any_written_key.as_slice() });
         }

@@ -15,6 +15,7 @@ use super::receipts::pool::Receipts;
 use super::refusal;
 use super::refusal_code::RefusalCode;
 use super::request::Request;
+use super::rights::AllRights;
 use super::server_limits::ServerLimits;
 use super::sizer::Sizer;
 use super::watch::subscriptions::{ReadPermits, Subscriptions};
@@ -50,6 +51,7 @@ pub struct State {
     pub locks: Arc<Locks>,
     pub receipts: Receipts,
     pub server_limits: ServerLimits,
+    pub all_rights: AllRights,
     /// The sizer of requests for lists of keys, as the last such read has left it.
     pub list_sizer: Mutex<Option<Sizer>>,
     /// The watchers that share the client's watch stream.

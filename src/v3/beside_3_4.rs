@@ -1,5 +1,7 @@
 //! Holds back the requests that a member on etcd 3.5 writes to Raft's log in a form that harms the members on 3.4.
 
+use std::time::Duration;
+
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use super::refusal_code::RefusalCode;
 use super::wire::messages::downgrade_request::DowngradeAction;
@@ -7,10 +9,14 @@ use super::wire::messages::{DowngradeRequest, DowngradeResponse};
 use super::wire::method;
 use crate::cluster::attempt::Failed;
 use crate::cluster::member_check::ALIVE_TIMEOUT;
+use crate::common::backoff::pauses;
 use crate::common::error::Error;
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::types::maintenance::Release;
+
+/// The leader looks for the versions of the members every 4 s.
+const MAX_WAIT_FOR_VERSION: Duration = Duration::from_secs(10);
 
 /// What a request does to a member on 3.4 if one on 3.5 takes it.
 #[derive(Clone, Copy)]
@@ -60,9 +66,20 @@ impl EndpointAttempt<'_> {
         }
         // Over gRPC, 3.5 shows the cluster's version only by the one downgrade that it would allow. This changes nothing.
         let question = DowngradeRequest { action: DowngradeAction::Validate.into(), version: "3.3".to_owned() };
-        let attempt_error = match self.send_auxiliary::<DowngradeResponse>(method::DOWNGRADE, &question).await {
-            Ok(response) => return Ok(response.version.starts_with("3.4.")),
-            Err(attempt_error) => attempt_error,
+        let mut pauses = pauses::CALL;
+        let began = clock::now();
+        let attempt_error = loop {
+            match self.send_auxiliary::<DowngradeResponse>(method::DOWNGRADE, &question).await {
+                Ok(response) => return Ok(response.version.starts_with("3.4.")),
+                // A new cluster has no version for its first seconds.
+                Err(AttemptError::Refused(refusal))
+                    if RefusalCode::ClusterVersionUnavailable.is(&refusal)
+                        && clock::since(began) < MAX_WAIT_FOR_VERSION =>
+                {
+                    clock::sleep(pauses.next_pause()).await;
+                }
+                Err(attempt_error) => break attempt_error,
+            }
         };
         if let AttemptError::Refused(refusal) = &attempt_error {
             match RefusalCode::of(refusal) {

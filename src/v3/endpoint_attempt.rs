@@ -10,17 +10,15 @@ use super::refusal_code::{RefusalCode, RefusalKind};
 use super::send::{LoggedIn, send};
 use super::wire::decode::{Decode, DecodeError};
 use super::wire::{decode, method};
-use super::{Api, probes, refusal, watch_starts};
+use super::{Api, refusal, watch_starts};
 use crate::cluster::attempt::Failed;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::member_check::explain_missing_grpc;
-use crate::cluster::membership::requests::{NextRequest, RequestKind, Ticket};
 use crate::common::error::{Effect, Error, Outcome};
 use crate::common::log::Level;
 use crate::common::memory::over_limit_message;
 use crate::common::secrets::Credentials;
 use crate::common::status::Status;
-use crate::net::cluster_check::Asking;
 use crate::net::deadline::Budget;
 use crate::net::exchange::Sender;
 use crate::net::grpc::exchange::Exchange;
@@ -201,7 +199,6 @@ impl EndpointAttempt<'_> {
         effect: Effect,
         max_response: usize,
     ) -> Result<Bytes> {
-        self.api.cluster().warn_of_paths();
         let log = &self.api.config().log;
         if log.is_enabled(Level::Debug) {
             let bytes = message.len();
@@ -210,7 +207,6 @@ impl EndpointAttempt<'_> {
         if effect.is_write() && self.api.cluster().starts_over_v3.has_any() {
             watch_starts::fix_before(*self, method, &message).await?;
         }
-        let ticket = self.before_request(request_kind(method, &message, effect)).await?;
         let wanted_at = clock::now();
         let login = self.login(None).await?;
         // A member without a leader then refuses at once. The last choice waits for one, so that writes outlast
@@ -226,22 +222,7 @@ impl EndpointAttempt<'_> {
             traceparent: self.api.caller.traceparent(),
             ..GrpcRequest::read(method, message, login.as_ref().and_then(|login| login.token()).cloned())
         };
-        let response =
-            self.send_request(request, max_response, Some(LoggedIn { attempt: self, login, wanted_at })).await?;
-        let confirming = self.api.caller.after_response(ticket, || probes::cluster_id_in(&response));
-        confirming.await.map_err(AttemptError::Failed)?;
-        Ok(response)
-    }
-
-    /// See `Caller::before_request`.
-    pub(super) async fn before_request(&self, kind: RequestKind) -> Result<Ticket<'_>> {
-        let EndpointAttempt { endpoint, budget, progress, .. } = *self;
-        let request = NextRequest { kind, asking: Asking::OverGrpc, endpoint, budget, progress };
-        match self.api.caller.before_request(request).await {
-            Ok(ticket) => Ok(ticket),
-            Err(Failed::NotSent(error)) => Err(self.failed(Failure::NotSent(error), Effect::Read).await),
-            Err(failed) => Err(AttemptError::Failed(failed)),
-        }
+        self.send_request(request, max_response, Some(LoggedIn { attempt: self, login, wanted_at })).await
     }
 
     /// Explains and classifies a request that got no response.
@@ -276,6 +257,7 @@ impl EndpointAttempt<'_> {
         max_response: usize,
         user: Option<LoggedIn<'_>>,
     ) -> Result<Bytes> {
+        require_no_path(self.endpoint).map_err(|error| AttemptError::Failed(Failed::Final(error)))?;
         let GrpcRequest { method, effect, .. } = request;
         let size = request.message.len().saturating_sub(PREFIX_LEN);
         // An empty login only asks whether etcd has authentication.
@@ -308,14 +290,17 @@ impl EndpointAttempt<'_> {
     }
 }
 
-fn request_kind(method: &str, message: &[u8], effect: Effect) -> RequestKind {
-    match method {
-        method::LEASE_REVOKE if effect.is_write() => RequestKind::Upkeep,
-        _ if effect.is_write() => RequestKind::Write,
-        method::LEASE_GRANT | method::LEASE_KEEP_ALIVE => RequestKind::Upkeep,
-        method::RANGE | method::TXN if !probes::is_probe_read(message) => RequestKind::Read,
-        _ => RequestKind::Inquiry,
+/// gRPC has no place for a path or a query. One that was meant as a namespace, or as a proxy's route, would be lost unseen.
+pub fn require_no_path(endpoint: &Endpoint) -> std::result::Result<(), Error> {
+    if !endpoint.has_path_or_query() {
+        return Ok(());
     }
+    let url = endpoint.url();
+    let text = format!(
+        "{url} has a path or a query, which only the v2 API can use; leave it out, and for a prefix of keys use the setting \
+         namespace or v3_root"
+    );
+    Err(Error::new(Status::InvalidArgument, text).at(url))
 }
 
 /// The target of a gRPC method at an endpoint.

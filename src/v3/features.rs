@@ -1,6 +1,8 @@
 //! Refuses a request that its server is too old for. Such a server skips the fields that it does not know, and then
 //! does something else than it was asked, or crashes. Only a request that needs a feature asks for the version.
 
+use std::sync::Arc;
+
 use super::Api;
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use super::refusal_code::RefusalCode;
@@ -9,6 +11,7 @@ use super::wire::method;
 use crate::cluster::attempt::Failed;
 use crate::common::error::Error;
 use crate::common::status::Status;
+use crate::net::grpc::channel::Channel;
 use crate::types::maintenance::Release;
 
 /// What came after etcd 3.1, in the order of its arrival.
@@ -104,9 +107,13 @@ impl EndpointAttempt<'_> {
         Err(AttemptError::Failed(Failed::Final(Error::new(Status::Unsupported, text).at(url))))
     }
 
-    /// None if the server has not been asked yet, and Some(None) if it does not tell.
+    /// None if the server has not been asked on the open connection, and Some(None) if it does not tell.
     fn known_release(&self) -> Option<Option<Release>> {
-        self.api.cluster().releases.of(self.endpoint.origin())
+        *self.open_channel()?.release.lock()
+    }
+
+    fn open_channel(&self) -> Option<Arc<Channel>> {
+        self.api.caller.pool.channels().find_busy(self.endpoint.origin())
     }
 
     /// Asks the server for its release, and remembers it. None if it does not tell: newer servers may want the role
@@ -118,6 +125,9 @@ impl EndpointAttempt<'_> {
             Err(attempt_error) if attempt_error.is_method_barred() => None,
             Err(attempt_error) => return Err(attempt_error),
         };
+        if let Some(channel) = self.open_channel() {
+            *channel.release.lock() = Some(release);
+        }
         self.api.cluster().releases.record(self.endpoint.origin(), release);
         Ok(release)
     }

@@ -170,7 +170,7 @@ impl Exchange {
             Error::new(Status::InvalidResponse, format!("{url} has given a token that cannot be sent")).at(url)
         })?;
         attempt.api.cluster().secrets.add_temporary(&response.token);
-        Ok(Login { cluster: attempt.api.cluster().identity.id(), ..login })
+        Ok(Login { cluster: attempt.api.cluster().membership.id(), ..login })
     }
 
     /// Names the user whose login failed, which etcd does not. A name taken from a URL stays hidden.

@@ -182,7 +182,7 @@ impl EndpointAttempt<'_> {
 
     fn replace_if_silent(&self, login: &Arc<Login>, sent_at: Instant) {
         let now = clock::now();
-        if !login.is_trusted(now, self.api.cluster().identity.id())
+        if !login.is_trusted(now, self.api.cluster().membership.id())
             // Otherwise the attempts at a frozen member could take every turn.
             && !self.api.state.logins.is_running_at(self.endpoint)
             && login.silence.has_reached(MAX_SILENCE, sent_at, now)

@@ -6,7 +6,7 @@ use prost::Message;
 
 use super::beside_3_4::HarmTo34;
 use super::endpoint_attempt::{AttemptError, EndpointAttempt};
-use super::probes::ServesV3;
+use super::probes::LogIn;
 use super::procedure::{Procedure, ProcedureFuture};
 use super::refusal_code::RefusalCode;
 use super::request::Request;
@@ -54,7 +54,7 @@ impl Recipient {
                 destination.with_credentials = true;
             } else if RefusalCode::NotSupportedForLearner.is_in(&error) && std::mem::take(&mut may_need_token) {
                 // A learner refuses logins, but accepts the token of a login at another member.
-                self.api.run(&ServesV3 { needs_release: false }).await?;
+                self.api.run(&LogIn).await?;
             } else {
                 return Err(error);
             }

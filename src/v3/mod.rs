@@ -58,3 +58,4 @@ mod watch_starts;
 pub mod wire;
 
 pub use self::api::{Api, State};
+pub use self::endpoint_attempt::require_no_path;

@@ -13,10 +13,12 @@ use prost::encoding::decode_varint;
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, decode, grpc_target};
 use super::login::Login;
 use super::procedure::{Procedure, ProcedureFuture};
-use super::refusal_code::RefusalKind;
+use super::refusal_code::{RefusalCode, RefusalKind};
 use super::send::send_as_given;
 use super::watch::requests::{MIN_RESPONSE_LIMIT, anonymous_probe};
-use super::wire::messages::{RangeRequest, RangeResponse, StatusRequest, StatusResponse};
+use super::wire::messages::{
+    MemberListRequest, MemberListResponse, RangeRequest, RangeResponse, StatusRequest, StatusResponse,
+};
 use super::wire::method;
 use super::{Api, refusal};
 use crate::cluster::attempt::Failed;
@@ -31,13 +33,12 @@ use crate::net::grpc::call::{Call, Next};
 use crate::net::grpc::channel::Channel;
 use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::exchange::Exchange;
-use crate::net::grpc::message::{MessageBuffer, PREFIX_LEN, encode};
+use crate::net::grpc::message::{MessageBuffer, encode};
 use crate::net::grpc::request::GrpcRequest;
 use crate::net::grpc::status::{Code, Refusal};
 use crate::net::message::Failure;
 use crate::net::progress::Progress;
 use crate::rt::clock;
-use crate::rt::future::join;
 use crate::types::maintenance::ServerVersion;
 use crate::types::value::Value;
 
@@ -57,7 +58,7 @@ impl Procedure for Version {
     }
 }
 
-/// Checks what `/health` checks: there is a leader and a quorum read succeeds. A refusal proves as much as a response.
+/// Checks what `/health` checks: there is a leader and no alarm, and a quorum read succeeds. A refusal proves as much as a response.
 pub struct Health;
 
 impl Procedure for Health {
@@ -73,7 +74,8 @@ impl Procedure for Health {
             match status.await {
                 // kine is no member of a cluster, and so has no leader.
                 Ok(status) if status.header.is_some_and(|header| header.member_id == 0) => {}
-                Ok(status) if status.leader == 0 => return Ok(Value::Flag(false)),
+                // The errors include the alarms.
+                Ok(status) if status.leader == 0 || !status.errors.is_empty() => return Ok(Value::Flag(false)),
                 Ok(_) | Err(AttemptError::Refused(_)) => {}
                 Err(attempt_error) => return Err(attempt_error),
             }
@@ -90,36 +92,13 @@ impl Procedure for Health {
     }
 }
 
-pub struct ServesV3 {
-    /// Whether to ask for the server's release beside the read.
-    pub needs_release: bool,
-}
+/// Gets the client a token that its cluster knows. The user need not be allowed to read the probe's key.
+pub struct LogIn;
 
-impl Procedure for ServesV3 {
-    fn has_v2_codes(&self) -> bool {
-        true
-    }
-
+impl Procedure for LogIn {
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
-            let request = probe_read(true);
-            let asking_for_release = async {
-                if self.needs_release {
-                    // A write that needs it asks again if this fails.
-                    drop(attempt.ask_for_release().await);
-                }
-            };
-            let (mut result, ()) =
-                join(attempt.send_auxiliary::<RangeResponse>(method::RANGE, &request), asking_for_release).await;
-            // kine lacks serializable reads. etcd gets one first, because it needs no quorum.
-            if let Err(AttemptError::Failed(Failed::NotSent(error))) = &result
-                && Code(error.grpc_code()) == Code::UNIMPLEMENTED
-            {
-                let plain = RangeRequest { key: request.key, ..Default::default() };
-                result = attempt.send_auxiliary(method::RANGE, &plain).await;
-            }
-            match result {
-                // A refusal, such as for a missing permission, also proves that v3 is served.
+            match attempt.send_auxiliary::<RangeResponse>(method::RANGE, &probe_read(true)).await {
                 Ok(_) | Err(AttemptError::Refused(_)) => Ok(Value::Nothing),
                 Err(attempt_error) => Err(attempt_error),
             }
@@ -133,11 +112,6 @@ pub const ABSENT_KEY: &str = "\0etcd_client";
 /// The cheapest read. Unless it is `serializable`, it needs the quorum.
 pub fn probe_read(serializable: bool) -> RangeRequest {
     RangeRequest { key: ABSENT_KEY.into(), serializable, ..Default::default() }
-}
-
-/// Whether an encoded request reads `ABSENT_KEY`. The key comes first, after its tag and its length.
-pub fn is_probe_read(message: &[u8]) -> bool {
-    message.get(PREFIX_LEN + 2..).is_some_and(|rest| rest.starts_with(ABSENT_KEY.as_bytes()))
 }
 
 /// Fails unless the answer is yes. Returns the member's revision, or 0 if it reports none.
@@ -239,24 +213,31 @@ pub async fn fetch_cluster_id(channel: Arc<Channel>) -> Result<Reported, Connect
         Next::End(Err(refusal))
             if refusal.code != Code::UNIMPLEMENTED && refusal::classify(&refusal) != RefusalKind::Refused =>
         {
-            Ok(Reported::NotYet)
+            Ok(Reported::NotYet(refusal))
         }
         Next::End(_) => Ok(Reported::Nothing),
     }
 }
 
-/// Whether the member on this connection reaches its quorum. The question needs no login. Returns None if it
-/// does not reach etcd's v3 API.
-pub async fn has_quorum(channel: Arc<Channel>) -> Option<bool> {
-    let request = quorum_request().ok()?;
-    let mut call = Call::start(channel, GrpcRequest { needs_leader: true, ..request }, MIN_RESPONSE_LIMIT);
-    let result = std::future::poll_fn(|context| call.poll_response(context)).await;
-    match result {
-        Ok(Ok(_)) => Some(true),
-        Ok(Err(refusal)) if refusal.code == Code::UNIMPLEMENTED => None,
-        Ok(Err(refusal)) => Some(proves_quorum(&refusal)),
-        Err(_) => None,
+/// Asks without a login. An emptied member never wants one, so a member that does counts as one of several.
+pub async fn has_several_members(channel: Arc<Channel>) -> Option<bool> {
+    const MAX_RESPONSE: usize = 1 << 20;
+    let message = encode(&MemberListRequest { linearizable: false }).ok()?;
+    let mut call = Call::start(channel, GrpcRequest::read(method::MEMBER_LIST, message, None), MAX_RESPONSE);
+    match std::future::poll_fn(|context| call.poll_response(context)).await.ok()? {
+        Ok(response) => {
+            let list: MemberListResponse =
+                decode("", method::MEMBER_LIST, response, Effect::Read, MAX_RESPONSE).ok()?;
+            // grpc-proxy lists itself and its siblings, under no cluster's id.
+            ClusterId::new(list.header?.cluster_id).map(|_| list.members.len() > 1)
+        }
+        Err(refusal) => wants_login(&refusal).then_some(true),
     }
+}
+
+/// Whether etcd itself has refused a request for want of a user with the right to it.
+pub fn wants_login(refusal: &Refusal) -> bool {
+    [RefusalCode::UserEmpty, RefusalCode::PermissionDenied].iter().any(|code| code.is_from_etcd(refusal))
 }
 
 /// etcd checks permissions after a linearizable read, so such a refusal also proves the quorum.

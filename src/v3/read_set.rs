@@ -13,7 +13,6 @@ use super::wire::messages::response_op::Response::ResponseRange;
 use super::wire::messages::{KeyValue, RangeRequest, RequestOp, TxnRequest, TxnResponse};
 use super::wire::method;
 use crate::cluster::attempt::Failed;
-use crate::cluster::membership::requests::RequestKind;
 use crate::common::error::{Effect, Error};
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
@@ -66,8 +65,7 @@ impl EndpointAttempt<'_> {
         message: Bytes,
         effect: Effect,
     ) -> Result<Bytes> {
-        self.before_request(RequestKind::CheckedWrite).await?;
-        let is_same_cluster = self.api.cluster().identity.id().is_none_or(|id| id.number() == read_set.cluster_id);
+        let is_same_cluster = self.api.cluster().membership.id().is_none_or(|id| id.number() == read_set.cluster_id);
         let began = clock::now();
         let mut opened_by = match is_same_cluster && read_set.read_at.age() < MIN_RESTORE_TIME {
             true => read_set.read_at.instant,

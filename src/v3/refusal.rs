@@ -24,6 +24,8 @@ pub fn classify(refusal: &Refusal) -> RefusalKind {
         Code::UNIMPLEMENTED => RefusalKind::NotStarted,
         // kine's words for a call that it lacks. Another copy would get them too.
         Code::UNKNOWN if refusal.message.ends_with(" is not supported") => RefusalKind::Refused,
+        // etcd hashes a password before it proposes anything, and passes on the words of its library.
+        Code::UNKNOWN if refusal.message.starts_with("bcrypt: ") => RefusalKind::Refused,
         Code::DEADLINE_EXCEEDED => RefusalKind::Undecided,
         // Either the request or the response to a write may have exceeded a limit.
         Code::RESOURCE_EXHAUSTED => RefusalKind::MaybeApplied,

@@ -1,5 +1,7 @@
 //! Asks for rights with transactions that run nothing, and that every member judges alike.
 
+use std::time::{Duration, Instant};
+
 use bytes::Bytes;
 
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
@@ -11,6 +13,8 @@ use super::wire::messages::{Compare, DeleteRangeRequest, RangeRequest, RequestOp
 use super::wire::method;
 use crate::common::error;
 use crate::common::memory;
+use crate::common::mutex::Mutex;
+use crate::rt::clock;
 use crate::types::kv::range::UNBOUNDED;
 use crate::types::kv::txn::MAX_OPERATIONS;
 
@@ -20,7 +24,50 @@ pub enum Right {
     Write,
 }
 
+/// How long a right to all keys is trusted, although somebody may turn authentication on.
+const MAX_AGE_OF_ALL_RIGHTS: Duration = Duration::from_secs(1);
+
+/// What etcd has said when a client without a token asked for the right to all keys.
+#[derive(Default)]
+pub struct AllRights(Mutex<Option<Answer>>);
+
+#[derive(Clone, Copy)]
+enum Answer {
+    Yes(Instant),
+    No,
+}
+
 impl EndpointAttempt<'_> {
+    /// False if the client has all rights or none. A certificate names a user only if the cluster has authentication.
+    pub(super) async fn may_have_narrow_rights(&self) -> Result<bool> {
+        if !self.api.has_user() {
+            return Ok(false);
+        }
+        if self.login(None).await?.is_some_and(|login| login.token().is_some()) {
+            return Ok(true);
+        }
+        let last_answer = &self.api.state.all_rights.0;
+        match *last_answer.lock() {
+            Some(Answer::No) => return Ok(true),
+            Some(Answer::Yes(asked_at)) if clock::since(asked_at) < MAX_AGE_OF_ALL_RIGHTS => return Ok(false),
+            _ => {}
+        }
+        let asked_at = clock::now();
+        let all = Keys { key: UNBOUNDED, end: UNBOUNDED };
+        let mut never_run = Vec::new();
+        for right in [Right::Read, Right::Write] {
+            never_run.push(RequestOp { request: Some(operation_that_needs(right, &all)?) });
+        }
+        let check = TxnRequest { failure: never_run, ..TxnRequest::default() };
+        let answer = match self.send_auxiliary::<TxnResponse>(method::TXN, &check).await {
+            Ok(_) => Answer::Yes(asked_at),
+            Err(AttemptError::Refused(_)) => Answer::No,
+            Err(attempt_error) => return Err(attempt_error),
+        };
+        *last_answer.lock() = Some(answer);
+        Ok(matches!(answer, Answer::No))
+    }
+
     /// Fails as etcd does unless the user has this right for all these keys, which are sorted.
     pub(super) async fn require_right(&self, right: Right, all: &[Keys<'_>]) -> Result<()> {
         // Most users have their rights for a whole prefix, so one request can take the place of many.

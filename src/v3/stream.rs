@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use prost::Message;
 
-use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result, grpc_target};
+use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result, grpc_target, require_no_path};
 use super::login::Login;
 use super::logins::stale_token_refusal;
 use super::refusal::Elections;
@@ -24,6 +24,7 @@ use crate::cluster::caller::Caller;
 use crate::cluster::endpoint::{Endpoint, Server};
 use crate::cluster::health::Evidence;
 use crate::cluster::member_check::Question;
+use crate::cluster::membership::state::Need;
 use crate::cluster::move_signal::MoveSignal;
 use crate::common::backoff::pauses;
 use crate::common::error::Error;
@@ -94,7 +95,11 @@ enum Admission {
 impl Stream {
     /// Logs in, and connects to a server of the right cluster.
     pub async fn open(attempt: &EndpointAttempt<'_>, purpose: Purpose) -> Result<Stream> {
-        attempt.api.cluster().warn_of_paths();
+        require_no_path(attempt.endpoint).map_err(|error| AttemptError::Failed(Failed::Final(error)))?;
+        let not_sent = |error| AttemptError::Failed(Failed::NotSent(error));
+        if attempt.endpoint.is_for_own_cluster() {
+            Box::pin(attempt.api.caller.verdict(Need::Cluster)).await.map_err(not_sent)?;
+        }
         let login = attempt.login(None).await?;
         let target = grpc_target(attempt.endpoint, purpose.method);
         let log = &attempt.api.config().log;
@@ -102,10 +107,8 @@ impl Stream {
             log.write(Level::Debug, &format!("gRPC {}", target.url()));
         }
         let sender = attempt.api.caller.sender();
-        let not_sent = |error| AttemptError::Failed(Failed::NotSent(error));
         sender.require_privacy(&target, login.as_deref().and_then(Login::token).is_some()).map_err(not_sent)?;
-        let connecting = attempt.api.caller.before_stream(&target, sender.own_channel(&target, attempt.budget));
-        let channel = match Box::pin(connecting).await {
+        let channel = match Box::pin(sender.own_channel(&target, attempt.budget)).await {
             Ok(channel) => channel,
             Err(error) => {
                 let explaining = sender.connector.explain_failure(Failure::NotSent(error), &target.origin);
@@ -190,8 +193,8 @@ impl Stream {
         Box::pin(async move {
             let cluster = &api.caller.cluster;
             loop {
-                let changed = pin!(cluster.identity.changed.notified());
-                let has_left = match (channel.cluster.get(), cluster.identity.id()) {
+                let changed = pin!(cluster.membership.changed.notified());
+                let has_left = match (channel.cluster.get(), cluster.membership.id()) {
                     (Some(of_stream), Some(of_client)) => of_stream != of_client,
                     _ => false,
                 };
@@ -230,8 +233,6 @@ impl Stream {
     }
 
     fn queue(&mut self, message: Bytes, stays_open: bool) {
-        // A client may have nothing but streams.
-        self.caller.cluster.start_review(&self.target, Asking::OverGrpc);
         match &mut self.call {
             Some(call) => call.send_message(message),
             None => {

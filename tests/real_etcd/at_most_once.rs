@@ -222,7 +222,7 @@ fn a_user_of_one_directory_writes_over_v2_and_is_refused_the_read_only_once() {
     let server = EtcdServer::builder().plain().auth("root", "secret").start();
     server.add_narrow_v2_user("bob", "secret");
     let relay = Relay::to(server.endpoint());
-    let bob = Config::new(&[relay.endpoint()]).credentials("bob", "secret").build();
+    let bob = Config::over_v2(&[relay.endpoint()]).credentials("bob", "secret").build();
     for value in ["1", "2", "3"] {
         pause();
         bob.set("/bob/k", value).expect("a set");

@@ -17,11 +17,11 @@ fn start() -> EtcdServer {
 }
 
 fn anybody(server: &EtcdServer) -> Client {
-    Config::new(&[server.endpoint()]).anonymous().patient().build()
+    Config::new(&[server.endpoint()]).protocol(without_v2::protocol()).anonymous().patient().build()
 }
 
 fn user(server: &EtcdServer, name: &str, password: &str) -> Client {
-    Config::new(&[server.endpoint()]).credentials(name, password).patient().build()
+    Config::new(&[server.endpoint()]).protocol(without_v2::protocol()).credentials(name, password).patient().build()
 }
 
 /// Whether the server takes this password for the user, in the eyes of an independent client. Auth must be on.

@@ -1,13 +1,14 @@
 //! Users of etcd v3, who log in: whatever becomes of their tokens, their calls go on.
 
 use std::thread;
+use std::time::Instant;
 
 use etcd_test_harness::capi::admin::roles::ETCD_READ_WRITE;
 use etcd_test_harness::capi::refusal_codes::{
     ETCD_API_AUTH_FAILED, ETCD_API_INVALID_AUTH_TOKEN, ETCD_API_PERMISSION_DENIED,
 };
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, Delete, Failure, KvWatch, Watch, Watcher};
+use etcd_test_harness::{Client, Config, Context, Delete, Failure, KvWatch, Txn, Watch, Watcher};
 use etcd_test_support::etcd_program::skips_without;
 use etcd_test_support::{EtcdServer, TlsFiles, wait_until};
 
@@ -250,6 +251,41 @@ fn a_client_with_a_certificate_becomes_its_own_user_when_authentication_is_turne
     for (writer, watching, _, code) in &cases {
         wait_until("a put is refused", || writer.kv().put("k", "v").is_err_and(|failure| failure.api_code == *code));
         wait_until("a watch is refused", || watch(watching).is_err_and(|failure| failure.api_code == *code));
+    }
+}
+
+/// Kubernetes sets its clusters up like this.
+#[test]
+fn a_certificate_does_not_double_nested_writes_without_authentication() {
+    let files = TlsFiles::new();
+    let server = EtcdServer::builder().plain().without_auth().enable_v2(false).client_cert_auth(&files).start();
+    let identity = files.authority().client("apiserver");
+    let config = Config::new(&[]).endpoints(&[server.endpoint()]).ca_file(&files.ca_path()).patient();
+    let client = config.client_cert_pem(&identity.certificate, &identity.key).build();
+    let started = Instant::now();
+    for _ in 0..50 {
+        client.kv().commit(&Txn::new().txn(&Txn::new().put("k", "v"))).expect("a commit");
+    }
+    let questions = started.elapsed().as_secs() + 1;
+    assert!(server.count_of_calls("Txn") <= 50 + questions, "{}", server.count_of_calls("Txn"));
+}
+
+#[test]
+fn asking_whether_authentication_is_on_does_not_look_like_an_attack() {
+    let server = start(&[]);
+    let anybody = Config::new(&[server.endpoint()]).anonymous().build();
+    assert!(anybody.auth().status().expect("an answer"));
+    assert!(user(&server, "root", "toor").auth().status().expect("an answer"));
+    assert!(!server.log().contains("invalid authentication"), "{}", server.log());
+}
+
+#[test]
+fn a_password_that_etcd_cannot_hash_is_not_in_doubt() {
+    let server = start(&[]);
+    let root = user(&server, "root", "toor");
+    // Older releases cut it off instead.
+    if let Err(failure) = root.auth().user_add("long", &"x".repeat(80)) {
+        assert_eq!(failure.outcome, ETCD_NOT_APPLIED, "{failure:?}");
     }
 }
 

@@ -3,7 +3,7 @@
 use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config};
-use etcd_test_support::{EtcdServer, Relay, Reply, ScriptedServer, wait_until};
+use etcd_test_support::{EtcdCluster, EtcdServer, Relay, Reply, ScriptedServer};
 
 /// Writes and reads over whatever API it is, and gives which one it was.
 fn spoken(client: &Client) -> i32 {
@@ -24,7 +24,10 @@ fn v2_is_spoken_where_it_is_served_and_v3_everywhere_else() {
     assert_eq!(spoken(&Client::of(&on.endpoint())), ETCD_PROTOCOL_V2);
     assert_eq!(spoken(&Config::new(&[on.endpoint()]).protocol(ETCD_PROTOCOL_V3).build()), ETCD_PROTOCOL_V3);
     // In the middle of an upgrade the data is still in v2.
-    let both = [off.endpoint(), on.endpoint()];
+    let cluster = EtcdCluster::start(2);
+    cluster[0].start_again_with(&["--enable-v2=false"]);
+    cluster.wait_healthy();
+    let both = [cluster[0].endpoint(), cluster[1].endpoint()];
     assert_eq!(spoken(&Client::starting_at_first(|| Config::new(&both), &both[0])), ETCD_PROTOCOL_V2);
 }
 
@@ -37,12 +40,9 @@ fn v3_is_not_chosen_while_a_cluster_that_serves_v2_has_as_many_endpoints() {
     let on = EtcdServer::builder().enable_v2(true).start();
     let both = [off.endpoint(), on.endpoint()];
     let client = Client::starting_at_first(|| Config::new(&both), &both[0]);
-    on.stop_process();
-    client.kv().get("binds the client to the only cluster that answers").expect("a response");
-    on.continue_process();
     let failure = client.create("/leader", "one").expect_err("the keys may be in either cluster");
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API_NOT_SERVED, ETCD_NOT_APPLIED), "{failure:?}");
-    assert!(failure.message.contains("different clusters"), "{}", failure.message);
+    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED), "{failure:?}");
+    assert!(failure.message.contains("etcd_config_set_cluster_id"), "{}", failure.message);
 
     let down = Relay::to(off.endpoint());
     down.block();
@@ -52,7 +52,7 @@ fn v3_is_not_chosen_while_a_cluster_that_serves_v2_has_as_many_endpoints() {
 }
 
 #[test]
-fn a_first_read_still_has_its_vote_after_no_server_has_answered_grpc() {
+fn a_first_read_still_finds_the_majority_after_no_server_has_answered_grpc() {
     let [stray, own] = [(); 2].map(|()| EtcdServer::builder().enable_v2(false).start());
     Client::of(&own.endpoint()).set("/cluster", "own").expect("a set");
     Client::of(&stray.endpoint()).set("/cluster", "stray").expect("a set");
@@ -78,12 +78,12 @@ fn servers_without_v2_that_answer_no_grpc_yet_do_not_make_a_stray_one_the_majori
     let members = [(); 2].map(|()| Relay::to(starting.endpoint()));
     let endpoints = [stray.endpoint(), members[0].endpoint(), members[1].endpoint()];
     let client = Client::starting_at_first(|| Config::new(&endpoints), &endpoints[0]);
-    client.set("/cluster", "stray").expect("the only server that works");
+    client.set("/cluster", "stray").expect_err("one of three");
     for member in &members {
         member.route_to(own.endpoint());
         member.cut();
     }
-    wait_until("the client has moved to the majority", || client.get("/cluster").is_ok_and(|got| got.value() == "own"));
+    assert_eq!(client.get("/cluster").expect("the majority").value(), "own");
 }
 
 #[test]

@@ -1,14 +1,14 @@
 //! A new client begins at an endpoint that has come back empty, as a cluster of its own.
 
-use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_AUTO;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Watch};
 use etcd_test_support::{EtcdCluster, EtcdServer, Relay};
 
-use crate::without_v2::is_v3;
+use crate::without_v2::protocol;
 
 fn protocols() -> [i32; 2] {
-    [ETCD_PROTOCOL_AUTO, if is_v3() { ETCD_PROTOCOL_V3 } else { ETCD_PROTOCOL_V2 }]
+    [ETCD_PROTOCOL_AUTO, protocol()]
 }
 
 fn client_at_first(endpoints: &[String], protocol: i32) -> Client {
@@ -43,7 +43,7 @@ fn every_first_call_goes_to_the_cluster_of_most_endpoints() {
 }
 
 #[test]
-fn a_first_write_fails_once_if_the_client_has_read_while_the_stray_member_was_alone() {
+fn calls_fail_unsent_while_the_stray_member_alone_answers() {
     let real = EtcdServer::start();
     let stray = EtcdServer::start();
     Client::of(&real.endpoint()).set("/config", "real").expect("a set");
@@ -51,11 +51,14 @@ fn a_first_write_fails_once_if_the_client_has_read_while_the_stray_member_was_al
         let relays = [Relay::to(real.endpoint()), Relay::to(real.endpoint())];
         relays.iter().for_each(Relay::block);
         let client = client_at_first(&[stray.endpoint(), relays[0].endpoint(), relays[1].endpoint()], protocol);
-        assert_eq!(client.get("/config").expect_err("the stray member has no keys").api_code, 100);
+        for failure in [client.get("/config").err(), client.set("/config", "default").err()] {
+            let failure = failure.expect("one of three");
+            assert_eq!((failure.status, failure.outcome), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED), "{failure:?}");
+            assert!(failure.message.contains("which has one member"), "{failure:?}");
+        }
+        assert_eq!(client.members_list(None).expect("a cluster that is being set up").len(), 1);
         relays.iter().for_each(|relay| relay.route_to(real.endpoint()));
-        let failure = client.set("/config", "default").expect_err("it may depend on that read");
-        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_INVALID_RESPONSE, ETCD_NOT_APPLIED), "{failure:?}");
         assert_eq!(client.get("/config").expect("the real cluster").value(), "real");
-        client.set("/config", "real").expect("the next write");
     }
+    assert_eq!(Client::of(&stray.endpoint()).get("/config").expect_err("it has got no write").api_code, 100);
 }

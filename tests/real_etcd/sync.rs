@@ -120,7 +120,7 @@ fn an_advertised_address_where_another_cluster_listens_is_left_alone() {
 }
 
 #[test]
-fn a_configured_endpoint_of_another_cluster_gets_calls_only_when_no_other_answers() {
+fn a_configured_endpoint_of_another_cluster_gets_no_calls_even_when_no_other_answers() {
     let (own, stranger) = (EtcdServer::start(), EtcdServer::start());
     let relay = Relay::to(own.endpoint());
     let endpoints = [relay.endpoint(), own.endpoint()];
@@ -132,7 +132,7 @@ fn a_configured_endpoint_of_another_cluster_gets_calls_only_when_no_other_answer
     relay.cut();
     assert_eq!(client.kv().get("native").expect("a get").value(), "own");
     own.kill();
-    assert!(client.kv().get("native").expect("the cluster is taken as replaced").keys().is_empty());
+    assert_eq!(client.kv().get("native").expect_err("one of two is no majority").status, ETCD_ERR_CLUSTER);
 }
 
 #[test]

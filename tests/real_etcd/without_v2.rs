@@ -1,11 +1,17 @@
 //! What is different by nature on servers without the v2 API (`ETCD_TEST_SERVER=3.7`): all of it is told here, and the tests
 //! are the same.
 
+use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
 use etcd_test_harness::{Client, Node};
 use etcd_test_support::{Api, Oracle, report_skip};
 
 pub(crate) fn is_v3() -> bool {
     Api::of_this_run() == Api::V3
+}
+
+/// The protocol that a client would choose.
+pub(crate) fn protocol() -> i32 {
+    if is_v3() { ETCD_PROTOCOL_V3 } else { ETCD_PROTOCOL_V2 }
 }
 
 /// Why a test has nothing to look at there.

@@ -234,7 +234,7 @@ fn count(server: &ScriptedServer, call: &Call) -> usize {
 fn the_wire_is_that_of_go() {
     for call in CALLS {
         let server = call.server(|| None);
-        (call.run)(&Client::of(&server.endpoint()), None).expect(call.name);
+        (call.run)(&Client::over_v2(&server.endpoint()), None).expect(call.name);
         let request = last(&server);
         assert_eq!((&*line(&request), request.text()), (call.line, call.body), "{}", call.name);
         // As Go's, the two lists say what they would send if they sent something.
@@ -252,7 +252,7 @@ fn the_path_of_an_endpoint_comes_first() {
             "GET" if status == 201 => Reply::json(404, r#"{"message":"auth: User bob does not exist."}"#),
             _ => Reply::json(status, body),
         });
-        (call.run)(&Client::of(&format!("{}/pfx/", server.endpoint())), None).expect(call.name);
+        (call.run)(&Client::over_v2(&format!("{}/pfx/", server.endpoint())), None).expect(call.name);
         let expected = call.line.replace(" /v2", " /pfx/v2");
         assert_eq!(line(&last(&server)), expected, "{}", call.name);
     }
@@ -262,7 +262,7 @@ fn the_path_of_an_endpoint_comes_first() {
 fn every_request_has_the_credentials() {
     for call in CALLS {
         let server = call.server(|| None);
-        let client = Config::new(&[server.endpoint()]).credentials("user", "pass").build();
+        let client = Config::over_v2(&[server.endpoint()]).credentials("user", "pass").build();
         (call.run)(&client, None).expect(call.name);
         for request in server.requests() {
             assert_eq!(request.header("authorization"), Some("Basic dXNlcjpwYXNz"), "{}", call.name);
@@ -281,7 +281,7 @@ fn a_write_that_may_have_been_acted_on_is_never_sent_twice() {
     for call in CALLS.iter().filter(|call| call.is_write()) {
         for (ending, status) in endings {
             let servers = [call.server(move || Some(ending())), call.server(move || Some(ending()))];
-            let client = Client::of_all(&[servers[0].endpoint(), servers[1].endpoint()]);
+            let client = Config::over_v2(&[servers[0].endpoint(), servers[1].endpoint()]).build();
             let failure = (call.run)(&client, None).expect_err(call.name);
             assert_eq!((failure.status, failure.outcome), (status, ETCD_MAYBE_APPLIED), "{}", call.name);
             assert_eq!(count(&servers[0], call) + count(&servers[1], call), 1, "{}", call.name);
@@ -294,9 +294,9 @@ fn a_read_goes_on_to_the_next_endpoint() {
     for call in CALLS.iter().filter(|call| !call.is_write()) {
         let servers = [call.server(|| Some(Reply::new(503))), call.server(|| None)];
         let endpoints = [servers[0].endpoint(), servers[1].endpoint()];
-        let client = Client::starting_at_first(|| Config::new(&endpoints), &endpoints[0]);
+        let client = Client::starting_at_first(|| Config::over_v2(&endpoints), &endpoints[0]);
         (call.run)(&client, None).expect(call.name);
-        let failing = Client::of(&endpoints[0]);
+        let failing = Client::over_v2(&endpoints[0]);
         let failure = (call.run)(&failing, None).expect_err(call.name);
         assert_eq!((failure.status, failure.outcome), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED), "{}", call.name);
         assert_eq!(failure.statuses(), [ETCD_ERR_NO_LEADER], "{}", call.name);
@@ -309,9 +309,9 @@ fn what_never_went_out_goes_to_the_next_endpoint() {
     for call in CALLS {
         let server = call.server(|| None);
         let endpoints = [refused.endpoint(), server.endpoint()];
-        let client = Client::starting_at_first(|| Config::new(&endpoints), &endpoints[0]);
+        let client = Client::starting_at_first(|| Config::over_v2(&endpoints), &endpoints[0]);
         (call.run)(&client, None).expect(call.name);
-        let failure = (call.run)(&Client::of(&refused.endpoint()), None).expect_err(call.name);
+        let failure = (call.run)(&Client::over_v2(&refused.endpoint()), None).expect_err(call.name);
         assert_eq!((failure.status, failure.outcome), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED), "{}", call.name);
     }
 }
@@ -321,7 +321,7 @@ fn a_refusal_has_the_servers_words_and_was_not_applied() {
     for call in CALLS {
         for (http_status, words) in [(403, "Cannot do that"), (409, "membership: peerURL exists"), (405, "No")] {
             let server = call.server(move || Some(Reply::json(http_status, &format!(r#"{{"message":"{words}"}}"#))));
-            let failure = (call.run)(&Client::of(&server.endpoint()), None).expect_err(call.name);
+            let failure = (call.run)(&Client::over_v2(&server.endpoint()), None).expect_err(call.name);
             assert_eq!((failure.status, failure.outcome), (call.status, ETCD_NOT_APPLIED), "{}", call.name);
             assert_eq!(failure.http_status, i32::from(http_status), "{}", call.name);
             assert_eq!(failure.api_message.as_deref(), Some(words), "{}", call.name);
@@ -335,7 +335,7 @@ fn a_refusal_has_the_servers_words_and_was_not_applied() {
 fn insufficient_credentials_say_which_are_needed() {
     for call in CALLS {
         let server = call.server(|| Some(Reply::json(401, r#"{"message":"Insufficient credentials"}"#)));
-        let failure = (call.run)(&Client::of(&server.endpoint()), None).expect_err(call.name);
+        let failure = (call.run)(&Client::over_v2(&server.endpoint()), None).expect_err(call.name);
         assert_eq!((failure.status, failure.http_status), (call.status, 401), "{}", call.name);
         for part in ["Insufficient credentials", "the role root", "etcd_config_set_credentials"] {
             assert!(failure.message.contains(part), "{}: {}", call.name, failure.message);
@@ -358,7 +358,7 @@ fn what_is_not_etcds_answer_is_an_invalid_response() {
                 continue;
             }
             let server = call.server(move || Some(Reply::json(http_status, body)));
-            let failure = (call.run)(&Client::of(&server.endpoint()), None).expect_err(call.name);
+            let failure = (call.run)(&Client::over_v2(&server.endpoint()), None).expect_err(call.name);
             let outcome = if call.is_write() { ETCD_MAYBE_APPLIED } else { ETCD_NOT_APPLIED };
             assert_eq!(
                 (failure.status, failure.outcome),
@@ -375,7 +375,7 @@ fn a_success_that_should_have_a_body_is_nothing_without_it() {
     for call in CALLS.iter().filter(|call| !call.success.1.is_empty()) {
         let status = call.success.0;
         let server = call.server(move || Some(Reply::new(status)));
-        let failure = (call.run)(&Client::of(&server.endpoint()), None).expect_err(call.name);
+        let failure = (call.run)(&Client::over_v2(&server.endpoint()), None).expect_err(call.name);
         assert_eq!(failure.status, ETCD_ERR_EMPTY_BODY, "{}", call.name);
     }
 }
@@ -386,7 +386,7 @@ fn a_cancelled_context_sends_nothing() {
     context.cancel();
     for call in CALLS {
         let server = call.server(|| None);
-        let failure = (call.run)(&Client::of(&server.endpoint()), Some(&context)).expect_err(call.name);
+        let failure = (call.run)(&Client::over_v2(&server.endpoint()), Some(&context)).expect_err(call.name);
         assert_eq!((failure.status, failure.outcome), (ETCD_ERR_CANCELED, ETCD_NOT_APPLIED), "{}", call.name);
         assert_eq!(server.connections(), 0, "{}", call.name);
     }
@@ -399,8 +399,8 @@ fn a_call_ends_with_its_deadline() {
         let server = call.server(move || Some(Reply::json(status, body).stall_at(Place::Start)));
         let outcome = if call.is_write() { ETCD_MAYBE_APPLIED } else { ETCD_NOT_APPLIED };
         let results = [
-            (call.run)(&Client::of(&server.endpoint()), Some(&Context::with_timeout_ms(1000))),
-            (call.run)(&Config::new(&[server.endpoint()]).request_timeout_ms(1000).build(), None),
+            (call.run)(&Client::over_v2(&server.endpoint()), Some(&Context::with_timeout_ms(1000))),
+            (call.run)(&Config::over_v2(&[server.endpoint()]).request_timeout_ms(1000).build(), None),
         ];
         for result in results {
             let failure = result.expect_err(call.name);
@@ -425,7 +425,7 @@ fn a_call_of_two_requests_has_the_time_of_one() {
             _ => Reply::json(201, USER),
         }
     });
-    let client = Config::new(&[server.endpoint()]).request_timeout_ms(1000).build();
+    let client = Config::over_v2(&[server.endpoint()]).request_timeout_ms(1000).build();
     let failure = client.auth().user_add("bob", "p").expect_err("700 ms twice are more than 1000 ms");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_MAYBE_APPLIED));
 }

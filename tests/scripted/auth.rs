@@ -29,7 +29,7 @@ fn adding_a_user_that_exists_sends_no_password() {
         Reply::json(404, r#"{"message":"auth: Role r does not exist."}"#),
     ] {
         let server = users(look, Reply::json(200, r#"{"user":"bob","roles":[]}"#));
-        let failure = Client::of(&server.endpoint()).auth().user_add("bob", "new").expect_err("exists");
+        let failure = Client::over_v2(&server.endpoint()).auth().user_add("bob", "new").expect_err("exists");
         assert_eq!((failure.status, failure.http_status, failure.outcome), (ETCD_ERR_AUTH, 409, ETCD_NOT_APPLIED));
         assert_eq!(failure.api_message.as_deref(), Some(EXISTS));
         assert_eq!(failure.endpoint, Some(server.endpoint()));
@@ -50,7 +50,7 @@ fn a_look_that_fails_adds_nobody() {
         Reply::json(404, r#"{"message":"Not found"}"#),
     ] {
         let server = users(look, Reply::json(201, r#"{"user":"bob","roles":null}"#));
-        let failure = Client::of(&server.endpoint()).auth().user_add("bob", "new").expect_err("unknown");
+        let failure = Client::over_v2(&server.endpoint()).auth().user_add("bob", "new").expect_err("unknown");
         assert_eq!(failure.outcome, ETCD_NOT_APPLIED, "{failure:?}");
         assert_eq!(methods(&server), ["GET"]);
     }
@@ -59,7 +59,7 @@ fn a_look_that_fails_adds_nobody() {
 #[test]
 fn two_who_add_the_same_user_are_told() {
     let server = users(missing(), Reply::json(200, r#"{"user":"bob","roles":[]}"#));
-    let failure = Client::of(&server.endpoint()).auth().user_add("bob", "new").expect_err("made meanwhile");
+    let failure = Client::over_v2(&server.endpoint()).auth().user_add("bob", "new").expect_err("made meanwhile");
     assert_eq!((failure.status, failure.http_status, failure.outcome), (ETCD_ERR_AUTH, 200, ETCD_APPLIED));
     assert_eq!(failure.api_message.as_deref(), Some(EXISTS));
     assert!(failure.message.contains("replaced its password"), "{}", failure.message);
@@ -69,7 +69,7 @@ fn two_who_add_the_same_user_are_told() {
 fn a_missing_user_is_known_in_every_wording() {
     for words in ["auth: User bob does not exist.", "auth: User bob does not exist", "auth: User bob doesn't exist."] {
         let server = ScriptedServer::always(Reply::json(404, &format!(r#"{{"message":"{words}"}}"#)));
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         let auth = client.auth();
         let failures = [
             auth.user_get("bob").map(drop),
@@ -97,11 +97,11 @@ fn roles_of_a_user_may_be_objects_names_or_missing() {
         ),
     ] {
         let server = ScriptedServer::always(Reply::json(200, body));
-        assert_eq!(Client::of(&server.endpoint()).auth().user_get("bob").expect(body), roles, "{body}");
+        assert_eq!(Client::over_v2(&server.endpoint()).auth().user_get("bob").expect(body), roles, "{body}");
     }
     for body in ["{}", "[]", "null", r#"{"user":1}"#, r#"{"user":"bob","roles":{}}"#, r#"{"user":"bob","roles":[1]}"#] {
         let server = ScriptedServer::always(Reply::json(200, body));
-        let failure = Client::of(&server.endpoint()).auth().user_get("bob").expect_err(body);
+        let failure = Client::over_v2(&server.endpoint()).auth().user_get("bob").expect_err(body);
         assert_eq!(failure.status, ETCD_ERR_INVALID_RESPONSE, "{body}");
     }
 }
@@ -110,7 +110,7 @@ fn roles_of_a_user_may_be_objects_names_or_missing() {
 fn lists_may_be_of_objects_or_of_names() {
     let body = r#"{"users":[{"user":"a","roles":[{"role":"r"}]},"b"],"roles":["r",{"role":"root"}]}"#;
     let server = ScriptedServer::always(Reply::json(200, body));
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     assert_eq!(client.auth().user_list().expect("users"), ["a", "b"]);
     assert_eq!(client.auth().role_list().expect("roles"), ["r", "root"]);
 }
@@ -124,14 +124,14 @@ fn a_role_has_prefixes_to_read_and_to_write() {
     ] {
         let body = format!(r#"{{"role":"r","permissions":{{"kv":{kv}}}}}"#);
         let server = ScriptedServer::always(Reply::json(200, &body));
-        let lists = Client::of(&server.endpoint()).auth().role_get("r").expect(kv);
+        let lists = Client::over_v2(&server.endpoint()).auth().role_get("r").expect(kv);
         assert_eq!(
             (lists.0, lists.1),
             (read.iter().map(ToString::to_string).collect(), write.iter().map(ToString::to_string).collect())
         );
     }
     let server = ScriptedServer::always(Reply::json(200, r#"{"role":"r"}"#));
-    let failure = Client::of(&server.endpoint()).auth().role_get("r").expect_err("no permissions");
+    let failure = Client::over_v2(&server.endpoint()).auth().role_get("r").expect_err("no permissions");
     assert_eq!(failure.status, ETCD_ERR_INVALID_RESPONSE);
 }
 
@@ -141,14 +141,14 @@ fn the_status_is_what_the_server_says() {
         [(r#"{"enabled":true}"#, Some(true)), (r#"{"enabled":false}"#, Some(false)), (r#"{"enabled":"no"}"#, None)]
     {
         let server = ScriptedServer::always(Reply::json(200, body));
-        assert_eq!(Client::of(&server.endpoint()).auth().status().ok(), enabled, "{body}");
+        assert_eq!(Client::over_v2(&server.endpoint()).auth().status().ok(), enabled, "{body}");
     }
 }
 
 #[test]
 fn permissions_go_to_the_lists_that_they_name() {
     let server = ScriptedServer::always(Reply::json(200, r#"{"role":"r"}"#));
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     for (permission, kv) in [
         (ETCD_READ, r#"{"read":["/a"],"write":null}"#),
         (ETCD_WRITE, r#"{"read":null,"write":["/a"]}"#),
@@ -169,7 +169,7 @@ fn permissions_go_to_the_lists_that_they_name() {
 #[test]
 fn what_the_server_would_take_for_something_else_is_never_sent() {
     let server = ScriptedServer::always(Reply::new(500));
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     let auth = client.auth();
     let refused = [
         ("roles", auth.user_grant("bob", &[])),
@@ -192,7 +192,7 @@ fn what_the_server_would_take_for_something_else_is_never_sent() {
 #[test]
 fn no_name_leaves_the_auth_api() {
     let server = ScriptedServer::always(Reply::new(200));
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     let auth = client.auth();
     for name in ["", "/", "a/b", ".", "..", "../roles/r", "../../keys/a"] {
         let results = [

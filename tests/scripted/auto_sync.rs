@@ -124,7 +124,7 @@ fn a_close_ends_both_kinds_at_once(protocol: Protocol) {
 // Go panics.
 #[test]
 fn an_interval_that_is_not_positive_is_refused() {
-    let client = Client::of("http://127.0.0.1:1");
+    let client = Client::over_v2("http://127.0.0.1:1");
     for interval in [0, -1, i64::MIN] {
         let failures = [client.auto_sync(None, interval), client.start_auto_sync(interval).expect_err("refused")];
         for failure in failures {

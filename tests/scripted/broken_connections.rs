@@ -74,7 +74,7 @@ impl fmt::Display for Case {
     }
 }
 
-/// A first quorum get would follow the question for the cluster's id, so it would never meet a fresh connection.
+/// A quorum get may be preceded by a question for the cluster's id.
 fn reading_locally(config: Config) -> Config {
     config.quorum_reads(false)
 }
@@ -137,7 +137,7 @@ impl Case {
         };
         // A connection that ends before any read of the request may also have ended before any write; then every call
         // may continue.
-        let preface = if self.is_reused { 0 } else { self.protocol.preface_bytes() };
+        let preface = if self.is_reused { 0 } else { self.protocol.preface_bytes() + self.protocol.unsteady_bytes() };
         let untouched = matches!(self.breaks, Where::Request(count) if count <= preface)
             && match self.has_other {
                 true => told == Ok(&()) && at_other == 1,
@@ -158,9 +158,9 @@ impl Case {
             }
             // What may be sent again may have gone out once more where a kept connection had ended without a word.
             _ if effect != OneShot && self.is_reused => at_broken <= 2,
-            // Over v2, the connection of a first write has carried the question for the cluster's id, so it is a kept one.
-            Where::Answer(_) if effect == ResentSet && follows_query => (1..=2).contains(&at_broken),
-            Where::Request(count) if count == self.whole && effect == ResentSet && follows_query => at_broken <= 2,
+            // Over v2, the connection of a first call has carried the question for the cluster's id, so it is a kept one.
+            Where::Answer(_) if effect != OneShot && follows_query => (1..=2).contains(&at_broken),
+            Where::Request(count) if count == self.whole && effect != OneShot && follows_query => at_broken <= 2,
             Where::Answer(_) => at_broken == 1,
             Where::Request(count) if count + self.protocol.unsteady_bytes() < self.whole => at_broken == 0,
             Where::Request(_) => at_broken <= 1,

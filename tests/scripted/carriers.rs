@@ -43,7 +43,7 @@ fn tls_server(name: &str) -> (Authority, RawServer, Receiver<(Option<String>, St
 #[test]
 fn ordinary_calls_and_watches_use_reqwest_from_the_first_one_on() {
     let server = ScriptedServer::by(|request| if is_watch(request) { stream(30, &[event(31)]) } else { success() });
-    let client = Config::new(&[server.endpoint()]).build();
+    let client = Config::over_v2(&[server.endpoint()]).build();
     client.set("/k", "v").expect("set");
     client.get("/k").expect("read");
     client.set_async("/k", "v").finish().expect("set");
@@ -57,7 +57,7 @@ fn ordinary_calls_and_watches_use_reqwest_from_the_first_one_on() {
 #[test]
 fn hyper_carries_a_large_request_and_not_the_one_after_it() {
     let server = ScriptedServer::always(success());
-    let client = Config::new(&[server.endpoint()]).build();
+    let client = Config::over_v2(&[server.endpoint()]).build();
     for length in [30_000, 40_000, 1] {
         client.set("/k", &"v".repeat(length)).expect("set");
     }
@@ -71,7 +71,7 @@ fn a_chosen_address_gets_the_true_host_and_the_name_that_is_set() {
     for (name, asked_for) in [("etcd.invalid", Some("etcd.invalid")), ("127.0.0.2", None)] {
         let (authority, server, heard) = tls_server(name);
         let host = format!("localhost:{}", server.address().port());
-        let config = Config::new(&[]).endpoints(&[format!("https://{host}")]).ca_pem(authority.pem());
+        let config = Config::over_v2(&[]).endpoints(&[format!("https://{host}")]).ca_pem(authority.pem());
         config.server_name(name).build().get("/foo").expect(name);
         let (indicated, head) = heard.recv().expect("a request");
         assert!(head.contains(&format!("\r\nHost: {host}\r\n")), "{head}");
@@ -85,7 +85,7 @@ fn a_proxy_is_asked_for_the_endpoint_whatever_name_its_certificate_must_have() {
     for name in ["etcd.invalid", "other.invalid"] {
         let (authority, server, heard) = tls_server(name);
         let proxy = ConnectProxy::to(server.address());
-        let config = Config::new(&[]).endpoints(&["https://etcd.invalid:2379".into()]).ca_pem(authority.pem());
+        let config = Config::over_v2(&[]).endpoints(&["https://etcd.invalid:2379".into()]).ca_pem(authority.pem());
         let config = config.proxy(Some(&format!("http://user:hush@{}", proxy.address())));
         config.server_name(name).build().get("/foo").expect(name);
         let (tunnels, (indicated, head)) = (proxy.heard(), heard.recv().expect("a request"));
@@ -100,7 +100,7 @@ fn a_proxy_is_asked_for_the_endpoint_whatever_name_its_certificate_must_have() {
 #[test]
 fn hyper_carries_requests_to_a_forwarding_proxy() {
     let proxy = ScriptedServer::always(success());
-    let config = Config::new(&["http://etcd.invalid:2379".into()]).proxy(Some(&proxy.endpoint()));
+    let config = Config::over_v2(&["http://etcd.invalid:2379".into()]).proxy(Some(&proxy.endpoint()));
     config.build().get("/k").expect("forwarded");
     assert!(!is_from_reqwest(&proxy.requests()[0]));
 }
@@ -114,7 +114,7 @@ fn hyper_carries_requests_over_a_unix_socket() {
         let mut stream = listener.accept().expect("accepted").0;
         read_request(&mut stream).inspect(|_| stream.write_all(ANSWER.as_bytes()).expect("written"))
     });
-    Config::new(&[format!("unix://{}", path.display())]).build().get("/foo").expect("answered");
+    Config::over_v2(&[format!("unix://{}", path.display())]).build().get("/foo").expect("answered");
     assert!(!is_head_from_reqwest(&serving.join().expect("no panic").expect("a request")));
 }
 
@@ -125,7 +125,7 @@ fn an_address_with_a_zone_is_reached_directly_and_by_a_redirect() {
     let endpoint = format!("http://[::ffff:127.0.0.1%251]:{}", server.address().port());
     let redirecting = ScriptedServer::always(Reply::new(307).header("Location", &format!("{endpoint}/v2/keys/k")));
     for endpoint in [endpoint, redirecting.endpoint()] {
-        Config::new(&[endpoint]).build().create("/k", "v").expect("created");
+        Config::over_v2(&[endpoint]).build().create("/k", "v").expect("created");
     }
     assert_eq!(server.requests().iter().map(is_from_reqwest).collect::<Vec<_>>(), [is_on_reqwest(); 2]);
 }
@@ -152,6 +152,6 @@ fn a_watch_loses_nothing_to_the_extensions_of_its_chunks() {
         let head = format!("HTTP/1.1 200 OK\r\nX-Etcd-Index: {}\r\nTransfer-Encoding: chunked", first - 1);
         Reply::raw(format!("{head}\r\n\r\n{}", chunks.collect::<String>()))
     });
-    let client = Config::new(&[server.endpoint()]).build();
+    let client = Config::over_v2(&[server.endpoint()]).build();
     assert_eq!(indexes(&watch(&client, &after(30)), 40), Vec::from_iter(31..=70));
 }

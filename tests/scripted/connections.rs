@@ -4,7 +4,7 @@ use std::io::{Read, Write};
 use std::thread;
 
 use etcd_client::capi::status::*;
-use etcd_test_harness::{Client, Context, Get};
+use etcd_test_harness::{Client, Config, Context, Get};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::tls_server::{ANSWER, answer_all, read_request};
 use etcd_test_support::{Place, RawServer, Reply, ScriptedServer};
@@ -61,7 +61,7 @@ fn a_connection_to_a_member_that_cannot_reach_its_cluster_is_not_used_again(prot
 #[test]
 fn a_close_that_is_announced_is_believed() {
     let server = ScriptedServer::always(success().closing());
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     for operation in OPERATIONS {
         operation.run(&client).unwrap_or_else(|failure| panic!("{}: {failure:?}", operation.name));
     }
@@ -103,7 +103,7 @@ fn a_truncated_answer_is_no_answer(protocol: Protocol) {
 fn chunks_without_an_end_are_no_answer() {
     let server =
         ScriptedServer::always(Reply::etcd(200, 1, "").unfinished_chunks(["{\"action\":"]).close_at(Place::End));
-    let failure = Client::of(&server.endpoint()).create("/k", "v").expect_err("cut off");
+    let failure = Client::over_v2(&server.endpoint()).create("/k", "v").expect_err("cut off");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_IO, ETCD_MAYBE_APPLIED), "{failure:?}");
 }
 
@@ -111,7 +111,7 @@ fn chunks_without_an_end_are_no_answer() {
 fn what_is_not_http_is_said_to_be_no_etcd() {
     for garbage in ["SSH-2.0-OpenSSH_9.2\r\n", "\x15\x01\x00\r\n\r\n", "HTTP/9.9 200 OK\r\n\r\n"] {
         let server = ScriptedServer::always(Reply::raw(garbage).close_at(Place::End));
-        let failure = Client::of(&server.endpoint()).get("/k").expect_err("garbage");
+        let failure = Client::over_v2(&server.endpoint()).get("/k").expect_err("garbage");
         assert_eq!(
             (failure.status, failure.statuses()),
             (ETCD_ERR_CLUSTER, vec![ETCD_ERR_INVALID_RESPONSE]),
@@ -128,7 +128,7 @@ fn endless_headers_end() {
         head.push_str(&format!("X-Header-{number}: {}\r\n", "x".repeat(50)));
     }
     let server = ScriptedServer::always(Reply::raw(head));
-    let failure = Client::of(&server.endpoint()).get("/k").expect_err("endless headers");
+    let failure = Client::over_v2(&server.endpoint()).get("/k").expect_err("endless headers");
     assert_eq!(failure.statuses(), [ETCD_ERR_INVALID_RESPONSE], "{failure:?}");
 }
 
@@ -136,7 +136,8 @@ fn endless_headers_end() {
 fn an_answer_that_announces_more_than_the_limit_is_refused_unread() {
     let reply = Reply::raw("HTTP/1.1 200 OK\r\nContent-Length: 1000000000000\r\n\r\n{").stall_at(Place::End);
     let servers = [ScriptedServer::always(reply.clone()), ScriptedServer::always(reply)];
-    let failure = Client::of_all(&[servers[0].endpoint(), servers[1].endpoint()]).get("/k").expect_err("too large");
+    let failure =
+        Config::over_v2(&[servers[0].endpoint(), servers[1].endpoint()]).build().get("/k").expect_err("too large");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_TOO_LARGE, ETCD_NOT_APPLIED), "{failure:?}");
 }
 
@@ -150,7 +151,7 @@ fn answers_in_many_small_pieces_are_put_together() {
         [Reply::etcd(200, 1, &body).drip(4096, std::time::Duration::ZERO), Reply::etcd(200, 1, "").chunks(pieces)]
     {
         let server = ScriptedServer::always(reply);
-        assert_eq!(Client::of(&server.endpoint()).get("/k").expect("an answer").value(), value);
+        assert_eq!(Client::over_v2(&server.endpoint()).get("/k").expect("an answer").value(), value);
     }
 }
 
@@ -209,7 +210,7 @@ fn answer_twice(stream: &mut (impl Read + Write)) {
 fn an_answer_behind_a_large_one_is_not_taken_for_the_next_one() {
     let plain = RawServer::start(|_, mut stream| answer_twice(&mut stream));
     let (authority, encrypted) = tls_connections::server(|_, mut stream| answer_twice(&mut stream));
-    for client in [Client::of(&plain.http()), tls_connections::client(&authority, &encrypted)] {
+    for client in [Client::over_v2(&plain.http()), tls_connections::client(&authority, &encrypted)] {
         for round in 0..5 {
             assert_eq!(client.get("/foo").expect("answered").value().len(), 70_000, "round {round}");
             assert_eq!(client.create("/foo", "bar").expect("answered").value().len(), 70_000, "a fresh one");
@@ -231,7 +232,7 @@ fn a_refusal_is_heard_though_the_rest_of_the_request_meets_a_reset() {
     let plain = RawServer::start(|number, mut stream| refuse(number, &mut stream));
     let (authority, encrypted) = tls_connections::server(|number, mut stream| refuse(number, &mut stream));
     let value = "x".repeat(1 << 20);
-    for client in [Client::of(&plain.http()), tls_connections::client(&authority, &encrypted)] {
+    for client in [Client::over_v2(&plain.http()), tls_connections::client(&authority, &encrypted)] {
         for round in 0..8 {
             let failure = client.set_with(None, "/foo", &value, &resent()).expect_err("refused");
             assert_eq!((failure.http_status, failure.outcome), (413, ETCD_NOT_APPLIED), "round {round}: {failure:?}");

@@ -18,7 +18,7 @@ fn authorizations(server: &ScriptedServer) -> Vec<Option<String>> {
 /// The header that a client of such a configuration sends.
 fn sent(userinfo: &str, change: impl FnOnce(Config) -> Config) -> Option<String> {
     let server = ScriptedServer::always(accepted());
-    let config = Config::new(&[format!("http://{userinfo}{}", server.address())]);
+    let config = Config::over_v2(&[format!("http://{userinfo}{}", server.address())]);
     change(config).build().get("/foo").expect("answered");
     authorizations(&server).remove(0)
 }
@@ -29,7 +29,7 @@ fn every_request_has_them() {
         "/version" => Reply::json(200, r#"{"etcdserver":"3.4.23","etcdcluster":"3.4.0"}"#),
         _ => accepted(),
     });
-    let client = Config::new(&[server.endpoint()]).credentials("user", "pass").build();
+    let client = Config::over_v2(&[server.endpoint()]).credentials("user", "pass").build();
     client.get("/a").expect("answered");
     client.set("/a", "x").expect("answered");
     client.create("/a", "x").expect("answered");
@@ -73,7 +73,7 @@ fn a_user_name_with_a_colon_is_refused() {
         assert_eq!(status, ETCD_ERR_INVALID_ARGUMENT);
         0
     };
-    drop(Config::new(&[]).change(refuse));
+    drop(Config::over_v2(&[]).change(refuse));
 }
 
 #[test]
@@ -91,7 +91,8 @@ fn an_endpoint_may_carry_its_own() {
 #[test]
 fn those_of_an_endpoint_go_to_it_alone() {
     let servers = [ScriptedServer::always(Reply::new(500)), ScriptedServer::always(Reply::new(500))];
-    let client = Client::of_all(&[format!("http://user:pass@{}", servers[0].address()), servers[1].endpoint()]);
+    let client =
+        Config::over_v2(&[format!("http://user:pass@{}", servers[0].address()), servers[1].endpoint()]).build();
     client.get("/foo").expect_err("both fail");
     assert_eq!(authorizations(&servers[0]), [Some("Basic dXNlcjpwYXNz".to_owned())]);
     assert_eq!(authorizations(&servers[1]), [None]);
@@ -106,7 +107,7 @@ fn those_of_the_configuration_go_before_those_of_an_endpoint() {
 #[test]
 fn those_of_an_endpoint_that_is_set_later_are_sent_too() {
     let server = ScriptedServer::always(accepted());
-    let client = Client::of("http://127.0.0.1:1");
+    let client = Client::over_v2("http://127.0.0.1:1");
     client.set_endpoints(&[format!("http://user:pass@{}", server.address())]).expect("set");
     client.get("/foo").expect("answered");
     assert_eq!(authorizations(&server), [Some("Basic dXNlcjpwYXNz".to_owned())]);
@@ -135,7 +136,7 @@ fn no_text_shows_them() {
     let journal = Journal::new();
     let endpoints = [failing.address(), refused.address()].map(|address| format!("http://zoe:quiet@{address}/pfx"));
     for global in [false, true] {
-        let config = journal.on(Config::new(&endpoints), ETCD_LOG_DEBUG);
+        let config = journal.on(Config::over_v2(&endpoints), ETCD_LOG_DEBUG);
         let client = if global { config.credentials("user", "hush") } else { config }.build();
         let failures = [
             client.get("/a"),
@@ -159,7 +160,7 @@ fn no_text_shows_them() {
 
 #[test]
 fn no_text_shows_those_of_an_endpoint_that_is_refused() {
-    let client = Client::of("http://127.0.0.1:1");
+    let client = Client::over_v2("http://127.0.0.1:1");
     for endpoint in [
         "ftp://zoe:quiet@127.0.0.1:1",
         "zoe:quiet@127.0.0.1:1",
@@ -176,7 +177,7 @@ fn no_text_shows_those_of_an_endpoint_that_is_refused() {
 #[test]
 fn no_text_shows_a_password_with_a_comma() {
     // A comma is allowed in a password (RFC 3986), but it also stands between two endpoints.
-    let client = Client::of("http://127.0.0.1:1");
+    let client = Client::over_v2("http://127.0.0.1:1");
     if let Err(failure) = client.set_endpoints(&["http://zoe:quiet,hush@127.0.0.1:1".into()]) {
         assert_says_nothing(&failure);
     }

@@ -6,7 +6,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use etcd_client::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, Failure, discover};
+use etcd_test_harness::{Config, Context, Failure, discover};
 use etcd_test_support::{DnsReply, DnsServer, PrivateDir, ScriptedServer, holds_unless_stalled};
 
 use crate::wire::accepted;
@@ -198,7 +198,7 @@ fn what_is_found_makes_a_client() {
     let found = ask(&[&server]).expect("an answer");
     // Go keeps the dot at the end of a target.
     assert_eq!(found, [format!("http://localhost:{port}")]);
-    Client::of_all(&found).get("/k").expect("an answer");
+    Config::over_v2(&found).build().get("/k").expect("an answer");
 }
 
 /// Set inside the namespace.
@@ -249,6 +249,6 @@ fn every_client_begins_at_the_target_with_the_lowest_number() {
     let records = vec![(10, 0, 2379, "backup.invalid"), (0, 0, 2379, "main.invalid")];
     let urls = ask(&[&server(DnsReply::NoSuchName, DnsReply::Records(records))]).expect("both");
     for _ in 0..30 {
-        assert_eq!(Config::new(&urls).build().endpoints()[0], "http://main.invalid:2379");
+        assert_eq!(Config::over_v2(&urls).build().endpoints()[0], "http://main.invalid:2379");
     }
 }

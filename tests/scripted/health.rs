@@ -1,15 +1,9 @@
 //! Health: what a member says about itself, and what is said of one that says nothing.
 
-use std::thread;
-use std::time::Duration;
-
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Config};
 use etcd_test_on_both_protocols::on_both_protocols;
-use etcd_test_support::certificates::LOCAL_NAMES;
-use etcd_test_support::{
-    Authority, Gate, Place, RawServer, Relay, Reply, Request, ScriptedServer, TlsFront, refused_endpoint,
-};
+use etcd_test_support::{Reply, Request, ScriptedServer, refused_endpoint};
 
 use crate::member::Does::*;
 use crate::member::{Asked, Protocol};
@@ -37,7 +31,7 @@ fn both_words_of_every_version_are_understood() {
     ];
     for (reply, healthy) in cases {
         let server = ScriptedServer::always(reply.clone());
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         assert_eq!(client.health(Some(&server.endpoint())), Ok(healthy), "{reply:?}");
         assert_eq!(client.health(None), Ok(healthy), "{reply:?}");
         assert_eq!(server.requests()[0].target, "/health");
@@ -51,60 +45,12 @@ fn a_server_without_v2_is_asked_about_that_before_the_first_health_only() {
         _ => Reply::v2_off(),
     };
     let servers = [(); 2].map(|()| ScriptedServer::by(reply).hearing_id_queries());
-    let client = Client::of_all(&servers.each_ref().map(ScriptedServer::endpoint));
+    let client = Config::over_v2(&servers.each_ref().map(ScriptedServer::endpoint)).build();
     for _ in 0..20 {
         assert_eq!(client.health(Some(&servers[0].endpoint())), Ok(true));
     }
-    // A vote may ask too.
     let questions = servers[0].requests().iter().filter(|request| request.path() == "/v2/members").count();
-    assert!((1..10).contains(&questions), "{questions}");
-}
-
-#[test]
-fn a_proxy_that_passes_on_only_health_leaves_a_short_call_its_time() {
-    let reply = |request: &Request| match request.path() {
-        "/health" => Reply::json(200, r#"{"health":"true"}"#),
-        _ => Reply::new(200).stall_at(Place::Start),
-    };
-    let servers = [(); 2].map(|()| ScriptedServer::by(reply).hearing_id_queries());
-    let client = Config::new(&servers.each_ref().map(ScriptedServer::endpoint)).request_timeout_ms(500).build();
-    assert_eq!(client.health(Some(&servers[0].endpoint())), Ok(true));
-}
-
-/// A first call has four seconds, on a link where a handshake takes so long that a second one would not fit.
-fn assert_health_on_slow_link(handshake: Duration, round_trip: Duration) {
-    let reply = move |request: &Request| match request.path() {
-        "/health" => Reply::json(200, r#"{"health":"true"}"#),
-        _ => {
-            let arrived = Gate::new();
-            let reply = Reply::v2_off().wait_at(Place::Start, &arrived);
-            thread::spawn(move || {
-                thread::sleep(round_trip);
-                arrived.open();
-            });
-            reply
-        }
-    };
-    let server = ScriptedServer::by(reply).hearing_id_queries();
-    let authority = Authority::new("tests");
-    let front = TlsFront::start(server.address(), authority.server(&LOCAL_NAMES).server_config(None), true);
-    let relay = Relay::to(front.endpoint());
-    let link = RawServer::start(move |_, connection| {
-        thread::sleep(handshake);
-        relay.adopt(connection);
-    });
-    let client = Protocol::V2.trusting(&authority, &[link.https(), front.endpoint()]).request_timeout_ms(4000).build();
-    assert_eq!(client.health(Some(&link.https())), Ok(true));
-}
-
-#[test]
-fn the_question_before_health_waits_for_a_slow_handshake() {
-    assert_health_on_slow_link(Duration::from_millis(3100), Duration::ZERO);
-}
-
-#[test]
-fn after_a_slow_handshake_it_also_waits_longer_for_its_answer() {
-    assert_health_on_slow_link(Duration::from_millis(1800), Duration::from_millis(900));
+    assert_eq!(questions, 1);
 }
 
 #[test]
@@ -121,7 +67,7 @@ fn what_is_no_health_report_is_an_error() {
     ];
     for (reply, status) in cases {
         let server = ScriptedServer::always(reply);
-        let failure = Client::of("http://127.0.0.1:1").health(Some(&server.endpoint())).expect_err("no report");
+        let failure = Client::over_v2("http://127.0.0.1:1").health(Some(&server.endpoint())).expect_err("no report");
         assert_eq!((failure.status, failure.endpoint.clone()), (status, Some(server.endpoint())), "{failure:?}");
     }
 }
@@ -129,7 +75,7 @@ fn what_is_no_health_report_is_an_error() {
 #[test]
 fn exactly_the_endpoint_that_is_named_is_asked() {
     let (good, refused) = (ScriptedServer::always(Reply::json(200, r#"{"health":"true"}"#)), refused_endpoint());
-    let client = Client::of(&good.endpoint());
+    let client = Client::over_v2(&good.endpoint());
     let failure = client.health(Some(&refused.endpoint())).expect_err("nobody there");
     assert_eq!((failure.status, failure.endpoint.clone()), (ETCD_ERR_CONNECT, Some(refused.endpoint())), "{failure:?}");
     assert!(good.requests().is_empty());
@@ -153,7 +99,7 @@ fn without_an_endpoint_the_first_that_answers_is_asked(protocol: Protocol) {
 #[test]
 fn only_the_clients_own_endpoints_get_its_password() {
     let servers = [(); 2].map(|()| ScriptedServer::always(Reply::json(200, r#"{"health":"true"}"#)));
-    let client = Config::new(&[servers[0].endpoint()]).credentials("u", "p").build();
+    let client = Config::over_v2(&[servers[0].endpoint()]).credentials("u", "p").build();
     for server in &servers {
         client.health(Some(&server.endpoint())).expect("an answer");
     }

@@ -15,7 +15,7 @@ fn denying() -> ScriptedGrpc {
 fn a_hook_hears_of_each_call_on_the_thread_of_the_caller() {
     let (dead, server) = (refused_endpoint(), denying());
     let (client, calls) = loop {
-        let (config, calls) = Config::new(&[dead.endpoint(), server.endpoint()]).hook();
+        let (config, calls) = Config::over_v2(&[dead.endpoint(), server.endpoint()]).hook();
         let client = config.build();
         if client.endpoints()[0] == dead.endpoint() {
             break (client, calls);
@@ -42,8 +42,8 @@ fn a_hook_hears_of_each_call_on_the_thread_of_the_caller() {
 #[test]
 fn the_traceparent_reaches_the_server_over_v3_and_v2() {
     let v3 = denying();
-    Config::new(&[v3.endpoint()]).hook().0.build().kv().get("a").expect_err("denied");
-    Client::of(&v3.endpoint()).kv().get("a").expect_err("denied");
+    Config::over_v2(&[v3.endpoint()]).hook().0.build().kv().get("a").expect_err("denied");
+    Client::over_v2(&v3.endpoint()).kv().get("a").expect_err("denied");
     let sent: Vec<_> = v3.calls().iter().map(|request| request.header("traceparent").map(str::to_owned)).collect();
     assert_eq!(sent, [Some(TRACEPARENT.to_owned()), None]);
 
@@ -55,7 +55,7 @@ fn the_traceparent_reaches_the_server_over_v3_and_v2() {
 #[test]
 fn on_request_the_metrics_count_each_operation_apart() {
     let server = denying();
-    let client = Config::new(&[server.endpoint()]).operation_label().build();
+    let client = Config::over_v2(&[server.endpoint()]).operation_label().build();
     let _ =
         [client.kv().get("a"), client.kv().get_async("a", &KvGet::default()).finish_kv(), client.kv().put("a", "1")];
     let names = [

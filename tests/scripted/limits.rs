@@ -44,7 +44,7 @@ fn a_key_that_lies_too_deep_for_v3_is_refused_before_the_names_above_it_go_out()
 #[test]
 fn a_key_that_no_listing_could_show_is_not_written_over_v2() {
     let server = ScriptedServer::always(Reply::etcd(200, 7, r#"{"action":"set","node":{"key":"/a"}}"#));
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     client.get("/a").expect("v2 is spoken");
     let failure = client.set(&"/a".repeat(10_000), "v").expect_err("too deep");
     assert_eq!(failure.status, ETCD_ERR_INVALID_ARGUMENT, "{failure:?}");
@@ -58,6 +58,6 @@ fn an_answer_of_empty_nodes_does_not_fill_the_memory() {
     let nodes = "{},".repeat(1 << 20);
     let body = format!(r#"{{"action":"get","node":{{"key":"/a","dir":true,"nodes":[{nodes}{{}}]}}}}"#);
     let server = ScriptedServer::always(Reply::etcd(200, 7, &body));
-    let failure = Client::of(&server.endpoint()).get("/a").expect_err("too many");
+    let failure = Client::over_v2(&server.endpoint()).get("/a").expect_err("too many");
     assert_eq!(failure.status, ETCD_ERR_TOO_LARGE, "{failure:?}");
 }

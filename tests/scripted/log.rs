@@ -35,7 +35,7 @@ fn debug_tells_every_attempt_as_a_curl_command() {
     let server = ScriptedServer::always(accepted());
     let at = |path: &str| format!("{}/v2/keys{path}", server.endpoint());
     let journal = Journal::new();
-    let client = journal.on(Config::new(&[server.endpoint()]), ETCD_LOG_DEBUG).build();
+    let client = journal.on(Config::over_v2(&[server.endpoint()]), ETCD_LOG_DEBUG).build();
     client.get("/it's $HOME").expect("answered");
     client.set("/a", "b'c\"d `e` $f \\ @g\n").expect("answered");
     client.set_with(None, "/d", "", &Set { dir: true, ..Set::default() }).expect("answered");
@@ -59,7 +59,7 @@ fn debug_tells_every_attempt_as_a_curl_command() {
 fn a_logged_command_can_be_pasted_and_sends_the_same_request() {
     let server = ScriptedServer::always(accepted());
     let journal = Journal::new();
-    let client = journal.on(Config::new(&[server.endpoint()]), ETCD_LOG_DEBUG).build();
+    let client = journal.on(Config::over_v2(&[server.endpoint()]), ETCD_LOG_DEBUG).build();
     client.get("/a{b,c}[1-3]/it's").expect("answered");
     client.create("/a", "b'c d&e").expect("answered");
     client.delete("/a").expect("answered");
@@ -81,10 +81,11 @@ fn debug_tells_redirects_and_other_endpoints_too() {
     let first = ScriptedServer::always(Reply::new(307).header("Location", &format!("{}/x?y=z", target.endpoint())));
     let second = ScriptedServer::always(accepted());
     let journal = Journal::new();
-    let config = || journal.on(Config::new(&[first.endpoint(), second.endpoint()]), ETCD_LOG_DEBUG);
+    let config = || journal.on(Config::over_v2(&[first.endpoint(), second.endpoint()]), ETCD_LOG_DEBUG);
     let client = Client::starting_at_first(config, &first.endpoint());
     client.set_with(None, "/a", "b", &resent()).expect("answered");
-    let urls: Vec<_> = journal.texts(ETCD_LOG_DEBUG).iter().map(|line| words(line)[2].clone()).collect();
+    let mut urls: Vec<_> = journal.texts(ETCD_LOG_DEBUG).iter().map(|line| words(line)[2].clone()).collect();
+    urls.retain(|url| !url.ends_with("/v2/members") && !url.ends_with("/version"));
     let expected = [
         format!("{}/v2/keys/a", first.endpoint()),
         format!("{}/x?y=z", target.endpoint()),
@@ -114,7 +115,8 @@ fn warn_tells_every_endpoint_that_failed_and_why(protocol: Protocol) {
     let client =
         protocol.client_with(&[failing.endpoint(), refused.endpoint()], |config| journal.on(config, ETCD_LOG_WARN));
     let failure = client.get("/a").expect_err("nobody answers");
-    let lines = journal.lines();
+    let mut lines = journal.lines();
+    lines.retain(|(_, line)| !line.contains("has chosen without an answer"));
     assert_eq!((lines.len(), failure.list.len()), (2, 2), "{lines:?}");
     for ((level, line), cause) in lines.iter().zip(&failure.list) {
         assert_eq!(*level, ETCD_LOG_WARN);
@@ -141,11 +143,11 @@ fn an_endpoint_gets_one_line_when_it_fails_and_one_when_it_is_back(protocol: Pro
 fn a_denial_over_v2_names_the_user_the_operation_and_the_key() {
     let denial = r#"{"errorCode":110,"message":"The request requires user authentication","cause":"x","index":0}"#;
     let server = ScriptedServer::always(Reply::json(401, denial));
-    let client = Config::new(&[server.endpoint()]).credentials("bob", "hush").build();
+    let client = Config::over_v2(&[server.endpoint()]).credentials("bob", "hush").build();
     let (set, get) = (client.set("/a", "v").expect_err("denied"), client.get("/b").expect_err("denied"));
     assert!(set.message.contains("; user 'bob' may not set '/a'; "), "{set:?}");
     assert!(get.message.contains("; user 'bob' may not get '/b'; "), "{get:?}");
-    let client = Config::new(&[server.endpoint().replace("//", "//hush:hush@")]).build();
+    let client = Config::over_v2(&[server.endpoint().replace("//", "//hush:hush@")]).build();
     let message = client.delete("/a").expect_err("denied").message;
     assert!(message.contains("in the endpoint's URL may not delete '/a'") && !message.contains("hush"), "{message}");
 }
@@ -164,7 +166,7 @@ fn a_call_over_grpc_at_the_peer_port_names_the_client_port() {
             open.push(stream);
         }
     });
-    let client = Config::new(std::slice::from_ref(&url)).patient().build();
+    let client = Config::over_v2(std::slice::from_ref(&url)).patient().build();
     let failure = client.kv().get("k").expect_err("no gRPC");
     assert_eq!(failure.status, ETCD_ERR_API_NOT_SERVED);
     assert!(failure.message.starts_with(&format!("{url} is etcd's peer port")), "{failure:?}");
@@ -205,7 +207,7 @@ fn a_level_has_itself_and_all_before_it(protocol: Protocol) {
 #[test]
 fn info_tells_the_new_endpoints() {
     let journal = Journal::new();
-    let client = journal.on(Config::new(&["http://a:1".into()]), ETCD_LOG_INFO).build();
+    let client = journal.on(Config::over_v2(&["http://a:1".into()]), ETCD_LOG_INFO).build();
     client.set_endpoints(&["http://b:2".into()]).expect("changed");
     let lines = journal.texts(ETCD_LOG_INFO);
     assert!(lines.len() == 1 && lines[0].contains("http://b:2"), "{lines:?}");
@@ -225,7 +227,7 @@ fn a_success_is_worth_no_line_below_debug(protocol: Protocol) {
 fn no_function_is_no_log() {
     let server = ScriptedServer::always(accepted());
     let journal = Journal::new();
-    let config = journal.on(Config::new(&[server.endpoint()]), ETCD_LOG_DEBUG);
+    let config = journal.on(Config::over_v2(&[server.endpoint()]), ETCD_LOG_DEBUG);
     // SAFETY: the configuration is alive, and NULL switches logging off.
     let off = |config| unsafe { etcd_config_set_log(config, ETCD_LOG_DEBUG, None, std::ptr::null_mut(), None) };
     config.change(off).build().get("/a").expect("answered");
@@ -235,14 +237,14 @@ fn no_function_is_no_log() {
 #[test]
 fn the_users_data_are_dropped_when_nobody_can_log_any_more() {
     let journal = Journal::new();
-    let config = journal.on(Config::new(&["http://a:1".into()]), ETCD_LOG_DEBUG);
+    let config = journal.on(Config::over_v2(&["http://a:1".into()]), ETCD_LOG_DEBUG);
     assert_eq!(journal.holders(), 2);
     let client = config.build();
     assert_eq!(journal.holders(), 2);
     drop(client);
     assert_eq!(journal.holders(), 1);
     // A logger that takes the place of another lets it go.
-    let config = journal.on(journal.on(Config::new(&[]), ETCD_LOG_DEBUG), ETCD_LOG_WARN);
+    let config = journal.on(journal.on(Config::over_v2(&[]), ETCD_LOG_DEBUG), ETCD_LOG_WARN);
     assert_eq!(journal.holders(), 2);
     drop(config);
     assert_eq!(journal.holders(), 1);
@@ -255,7 +257,7 @@ fn the_password_of_a_user_that_is_made_or_changed_is_never_logged() {
         "GET" => Reply::json(404, r#"{"message":"auth: User bob does not exist."}"#),
         _ => Reply::json(201, r#"{"user":"bob","roles":null}"#),
     });
-    let client = journal.on(Config::new(&[server.endpoint()]), ETCD_LOG_DEBUG).build();
+    let client = journal.on(Config::over_v2(&[server.endpoint()]), ETCD_LOG_DEBUG).build();
     client.auth().user_add("bob", "se\"cret").expect("added");
     let _ = client.auth().user_change_password("bob", "se\"cret");
     let lines = journal.texts(ETCD_LOG_DEBUG);

@@ -126,8 +126,7 @@ impl Protocol {
     /// The configuration of a client that speaks it.
     pub(crate) fn config(self, endpoints: &[String]) -> Config {
         match self {
-            // Found without being told.
-            Protocol::V2 => Config::new(endpoints),
+            Protocol::V2 => Config::over_v2(endpoints),
             Protocol::V3 => Config::new(endpoints).protocol(ETCD_PROTOCOL_V3),
         }
     }

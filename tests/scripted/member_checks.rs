@@ -109,7 +109,7 @@ fn a_look_that_stands_still_between_calls_keeps_no_watch_from_its_questions() {
         "/v2/keys/slow" => alive(30).stall_at(Place::Start),
         _ => alive(30),
     });
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     let context = Context::with_timeout_ms(300);
     client.get_with(Some(&context), "/slow", &Get::default()).expect_err("it is silent");
     std::thread::sleep(Duration::from_millis(700));
@@ -130,7 +130,7 @@ mod slow {
     #[test]
     fn with_the_default_limit_a_quiet_member_is_asked_less_than_ten_times_a_minute() {
         let server = member(|_| alive(30));
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         let watchers: Vec<_> = (0..20).map(|_| watch(&client, &after(19))).collect();
         let started = Instant::now();
         std::thread::scope(|scope| {

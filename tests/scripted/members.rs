@@ -21,7 +21,7 @@ fn member(id: &str, name: &str, peer_urls: &[&str], client_urls: &[&str]) -> Mem
 
 fn list(body: &str) -> Result<Vec<Member>, Failure> {
     let server = ScriptedServer::always(Reply::json(200, body));
-    Client::of(&server.endpoint()).members_list(None)
+    Client::over_v2(&server.endpoint()).members_list(None)
 }
 
 // Go: TestMemberCollectionUnmarshal, TestMemberUnmarshal.
@@ -61,13 +61,13 @@ fn a_list_of_something_else_is_an_invalid_response() {
 fn a_member_that_was_removed_before_is_removed() {
     let server =
         ScriptedServer::always(Reply::json(410, r#"{"message":"Member permanently removed: 94088180e21eb87b"}"#));
-    Client::of(&server.endpoint()).members_remove(None, "94088180e21eb87b").expect("gone");
+    Client::over_v2(&server.endpoint()).members_remove(None, "94088180e21eb87b").expect("gone");
 }
 
 #[test]
 fn a_member_that_is_not_there_is_a_members_error() {
     let server = ScriptedServer::always(Reply::json(404, r#"{"message":"No such member: 1"}"#));
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     for result in [client.members_remove(None, "1"), client.members_update(None, "1", &["http://a:1"])] {
         let failure = result.expect_err("missing");
         assert_eq!((failure.status, failure.http_status, failure.outcome), (ETCD_ERR_MEMBERS, 404, ETCD_NOT_APPLIED));
@@ -79,7 +79,7 @@ fn a_member_that_is_not_there_is_a_members_error() {
 #[test]
 fn no_id_leaves_the_members() {
     let server = ScriptedServer::always(Reply::new(204));
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     for id in ["", "/", ".", "..", "../auth/enable", "1/", "1/../../keys/a", "leader/.."] {
         let results = [client.members_remove(None, id), client.members_update(None, id, &["http://a:1"])];
         for failure in results.map(|result| result.expect_err(id)) {
@@ -95,7 +95,7 @@ fn no_id_leaves_the_members() {
 #[test]
 fn bad_peer_urls_are_refused_before_anything_is_sent() {
     let server = ScriptedServer::always(Reply::new(500));
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     for (url, words) in [
         ("ftp://a:1", "URL scheme must be http, https, unix, or unixs: ftp://a:1"),
         ("http://a", "URL address does not have the form \"host:port\": http://a"),
@@ -115,7 +115,7 @@ fn bad_peer_urls_are_refused_before_anything_is_sent() {
 fn the_lists_of_a_member_can_be_neither_changed_nor_freed() {
     let body = r#"{"members":[{"id":"1","name":"a","peerURLs":["http://a:1"],"clientURLs":[]}]}"#;
     let server = ScriptedServer::always(Reply::json(200, body));
-    assert!(Client::of(&server.endpoint()).member_lists_survive_misuse());
+    assert!(Client::over_v2(&server.endpoint()).member_lists_survive_misuse());
 }
 
 /// A member that lags: it knows of the member "new" only through the quorum, where `with_quorum` gives the reply.

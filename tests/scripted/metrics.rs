@@ -45,7 +45,7 @@ fn a_broken_watch_counts_as_a_reconnect(protocol: Protocol) {
 
 #[test]
 fn every_sample_has_the_prefix_and_a_type() {
-    let client = Client::of(&refused_endpoint().endpoint());
+    let client = Client::over_v2(&refused_endpoint().endpoint());
     let (page, mut family) = (client.metrics(Some("app_2")).expect("metrics"), "none");
     for line in page.split_inclusive('\n') {
         match line.split(' ').collect::<Vec<_>>()[..] {

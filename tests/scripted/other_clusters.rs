@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use etcd_client::capi::client::config::ETCD_PROTOCOL_V2;
 use etcd_client::capi::client::log::ETCD_LOG_WARN;
+use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Failure, Get, Response};
 use etcd_test_support::{Place, Reply, Request, ScriptedServer, wait_until};
 
@@ -95,44 +96,25 @@ fn a_connection_that_breaks_between_two_calls_does_not_show_that_the_cluster_is_
 
 #[test]
 fn short_calls_with_pauses_reach_the_new_cluster_while_an_endpoint_is_frozen() {
-    let frozen = ScriptedServer::always(of_cluster("cafe").stall_at(Place::Start)).hearing_id_queries();
-    let (client, _stray) = client_of_a_stray_member(&frozen);
-    let answer = (0..40).find_map(|_| get_and_idle(&client, 50, 200).ok());
+    let is_frozen = Arc::new(AtomicBool::new(false));
+    let seen = is_frozen.clone();
+    let script = move |_: &Request| match seen.load(Relaxed) {
+        true => of_cluster("cafe").stall_at(Place::Start),
+        false => of_cluster("cafe"),
+    };
+    let frozen = ScriptedServer::by(script).hearing_id_queries();
+    let [(one, replace_one), (other, replace_other)] = ["cafe"; 2].map(member_of);
+    let client = Protocol::V2.client(&[one.endpoint(), other.endpoint(), frozen.endpoint()]);
+    client.get("/k").expect("the old cluster");
+    is_frozen.store(true, Relaxed);
+    replace_one();
+    replace_other();
+    let answer = (0..80).find_map(|_| get_and_idle(&client, 50, 200).ok());
     assert_eq!(answer.expect("the new cluster").value(), "beef");
 }
 
 #[test]
-fn a_call_reaches_the_new_cluster_although_a_review_of_the_old_choice_is_due() {
-    let calls: [Call; 2] = [|client| client.get("/k"), |client| client.set("/k", "v")];
-    for call in calls {
-        let frozen = ScriptedServer::always(of_cluster("cafe").stall_at(Place::Start)).hearing_id_queries();
-        let (replaced, lose_data) = member_of("cafe");
-        let client = Protocol::V2.client(&[replaced.endpoint(), frozen.endpoint()]);
-        client.set("/k", "v").expect("the old cluster");
-        lose_data();
-        // One of two servers is no majority, so the client asks again at its first call after this pause.
-        thread::sleep(Duration::from_millis(1500));
-        assert_eq!(call(&client).expect("the new cluster").value(), "beef");
-    }
-}
-
-#[test]
-fn a_review_that_has_replaced_the_vote_of_a_short_call_gives_way_too() {
-    let frozen = ScriptedServer::always(of_cluster("cafe").stall_at(Place::Start)).hearing_id_queries();
-    let (replaced, lose_data) = member_of("cafe");
-    let journal = Journal::new();
-    let endpoints = [replaced.endpoint(), frozen.endpoint()];
-    let client = Protocol::V2.client_with(&endpoints, |config| journal.on(config, ETCD_LOG_WARN));
-    client.get("/k").expect("the old cluster");
-    lose_data();
-    get_and_idle(&client, 200, 2500).expect_err("a call that is shorter than its vote");
-    // This call runs on the background thread, and so does not let that vote go on.
-    assert_eq!(client.get_async("/k").finish().expect("the new cluster").value(), "beef");
-    assert!(journal.lines().iter().all(|(_, line)| !line.contains("is left alone")), "{:?}", journal.lines());
-}
-
-#[test]
-fn the_vote_asks_below_the_path_of_an_endpoint() {
+fn the_survey_asks_below_the_path_of_an_endpoint() {
     let behind_proxy = |id: &'static str| {
         let script =
             move |request: &Request| of_cluster(if request.path().starts_with("/etcd/") { id } else { "dead" });
@@ -161,9 +143,14 @@ fn proxies_whose_members_are_down_do_not_make_a_stray_one_the_majority() {
     };
     let servers = [ScriptedServer::always(of_cluster("beef")).hearing_id_queries(), proxy(), proxy()];
     let client = Protocol::V2.client(&servers.each_ref().map(ScriptedServer::endpoint));
-    client.set("/k", "v").expect("the only server that works");
+    let failure = client.set("/k", "v").expect_err("one of three");
+    assert_eq!((failure.status, failure.outcome, failure.list.len()), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED, 3));
+    for words in ["is of the cluster beef", "HTTP 503", "etcd_config_set_cluster_id"] {
+        assert!(failure.message.contains(words), "{failure:?}");
+    }
     is_down.store(false, Relaxed);
-    wait_until("the client has moved to the majority", || client.get("/k").is_ok_and(|got| got.value() == "cafe"));
+    assert_eq!(client.set("/k", "v").expect("the majority").value(), "cafe");
+    assert!(servers[0].requests().iter().all(|request| request.method == "GET"));
 }
 
 #[test]
@@ -193,14 +180,14 @@ fn a_first_write_waits_for_one_question_on_its_connection_and_later_calls_for_no
     let on_it: Vec<_> =
         requests.iter().filter(|request| request.connection == connection).map(Request::is_id_query).collect();
     assert_eq!(on_it, [true, false, false, false]);
-    assert!(servers[1..].iter().all(|other| other.requests().len() <= 1));
+    assert!(servers[1..].iter().all(|other| other.requests().len() <= 2));
 }
 
 #[test]
 fn a_client_with_one_server_asks_for_no_id() {
     for host in ["127.0.0.1", "localhost"] {
         let server = ScriptedServer::always(success().header("X-Etcd-Cluster-Id", "cafe")).hearing_id_queries();
-        let client = Client::of(&format!("http://{host}:{}", server.address().port()));
+        let client = Client::over_v2(&format!("http://{host}:{}", server.address().port()));
         client.set("/k", "v").expect("a set");
         client.get("/k").expect("a get");
         assert_eq!(server.requests().len(), 2, "{host}");

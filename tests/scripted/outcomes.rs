@@ -62,7 +62,7 @@ fn what_http_says_to_a_second_copy_does_not_talk_the_first_away_either() {
     let elsewhere = Reply::new(307).header("Location", &format!("{}/v2/keys/k", refused.endpoint()));
     for (second, status) in [(elsewhere, ETCD_ERR_CLUSTER), (Reply::v2_off(), ETCD_ERR_API_NOT_SERVED)] {
         let server = ScriptedServer::sequence_then(vec![success(), Reply::hang_up()], second);
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         client.get("/warm").expect("a warm connection");
         let failure = client.set_with(None, "/k", "v", &resent()).expect_err("the second copy fails");
         assert_eq!((failure.status, failure.outcome), (status, ETCD_MAYBE_APPLIED), "{failure:?}");
@@ -122,7 +122,7 @@ fn a_success_that_cannot_be_read_may_have_been_applied(protocol: Protocol) {
 fn a_success_without_a_body_may_have_been_applied() {
     let server = ScriptedServer::always(Reply::new(201));
     for operation in OPERATIONS {
-        let failure = operation.run(&Client::of(&server.endpoint())).expect_err(operation.name);
+        let failure = operation.run(&Client::over_v2(&server.endpoint())).expect_err(operation.name);
         let expected = (ETCD_ERR_EMPTY_BODY, operation.outcome_when_unknown());
         assert_eq!((failure.status, failure.outcome), expected, "{}", operation.name);
     }
@@ -133,7 +133,7 @@ fn a_write_whose_answer_only_has_a_bad_header_was_applied() {
     let reply =
         Reply::json(201, r#"{"action":"create","node":{"key":"/k","value":"v"}}"#).header("X-Etcd-Index", "soon");
     let server = ScriptedServer::always(reply);
-    let failure = Client::of(&server.endpoint()).create("/k", "v").expect_err("a bad header");
+    let failure = Client::over_v2(&server.endpoint()).create("/k", "v").expect_err("a bad header");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_INVALID_RESPONSE, ETCD_APPLIED));
 }
 
@@ -191,7 +191,7 @@ fn an_undecided_write_stays_undecided_whatever_http_status_it_comes_with() {
     let reply = Reply::etcd(400, 9, r#"{"errorCode":300,"message":"Raft Internal Error","index":9}"#);
     for operation in OPERATIONS {
         let server = ScriptedServer::always(reply.clone());
-        let failure = operation.run(&Client::of(&server.endpoint())).expect_err(operation.name);
+        let failure = operation.run(&Client::over_v2(&server.endpoint())).expect_err(operation.name);
         let told = (failure.status, failure.api_code, failure.outcome);
         assert_eq!(
             told,

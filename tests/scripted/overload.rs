@@ -21,7 +21,7 @@ use crate::operations::success;
 const LIMIT: usize = 10_000;
 
 fn limited(server: &ScriptedServer) -> Client {
-    Config::new(&[server.endpoint()]).max_response_bytes(10_000).build()
+    Config::over_v2(&[server.endpoint()]).max_response_bytes(10_000).build()
 }
 
 /// An answer whose body has that many bytes.
@@ -100,14 +100,14 @@ fn an_event_over_the_limit_is_refused_and_never_whole_in_memory() {
 /// Each of these endpoints is passed over by a read; a write ends there.
 fn assert_no_http(reply: &Reply, word: &str) {
     let (endless, well) = (ScriptedServer::always(reply.clone()), ScriptedServer::always(success()));
-    let [read, write] = fail(&Client::of(&endless.endpoint()));
+    let [read, write] = fail(&Client::over_v2(&endless.endpoint()));
     assert_eq!((read.status, read.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_INVALID_RESPONSE]), "{read:?}");
     assert_eq!(write.status, ETCD_ERR_INVALID_RESPONSE, "{write:?}");
     for failure in [read, write] {
         assert!(failure.message.contains(word) && failure.message.contains(&endless.endpoint()), "{}", failure.message);
     }
     let endpoints = [endless.endpoint(), well.endpoint()];
-    let client = Client::starting_at_first(|| Config::new(&endpoints), &endpoints[0]);
+    let client = Client::starting_at_first(|| Config::over_v2(&endpoints), &endpoints[0]);
     client.get("/k").expect("the other endpoint answers");
 }
 
@@ -135,7 +135,7 @@ fn interim_heads_without_an_end_are_no_answer() {
     }
     // reqwest discards them unseen, so to the client the server is silent.
     let server = ScriptedServer::always(reply);
-    let client = Config::new(&[server.endpoint()]).header_timeout_ms(500).request_timeout_ms(60_000).build();
+    let client = Config::over_v2(&[server.endpoint()]).header_timeout_ms(500).request_timeout_ms(60_000).build();
     let [read, write] = fail(&client);
     assert_eq!((read.statuses(), write.status), (vec![ETCD_ERR_TIMEOUT], ETCD_ERR_TIMEOUT), "{read:?} {write:?}");
 }
@@ -143,7 +143,7 @@ fn interim_heads_without_an_end_are_no_answer() {
 #[test]
 fn a_head_within_the_limits_is_read() {
     let reply = (0..80).fold(success(), |reply, number| reply.header(&format!("X-{number}"), &"x".repeat(700)));
-    Client::of(&ScriptedServer::always(reply).endpoint()).get("/k").expect("an answer");
+    Client::over_v2(&ScriptedServer::always(reply).endpoint()).get("/k").expect("an answer");
 }
 
 #[test]
@@ -182,7 +182,7 @@ fn a_body_that_trickles_ends_with_the_deadline(protocol: Protocol) {
 fn tiny_chunks_without_a_pause_do_not_keep_a_call_from_its_deadline() {
     let head = "HTTP/1.1 200 OK\r\nX-Etcd-Index: 7\r\nTransfer-Encoding: chunked\r\n\r\n";
     let server = ScriptedServer::always(Reply::raw(head.to_owned() + &"1\r\n \r\n".repeat(5_000_000)));
-    let client = Config::new(&[server.endpoint()]).request_timeout_ms(300).build();
+    let client = Config::over_v2(&[server.endpoint()]).request_timeout_ms(300).build();
     let started = Instant::now();
     for result in [client.get("/k"), client.get_async("/k").finish()] {
         assert_eq!(result.expect_err("no answer").status, ETCD_ERR_DEADLINE_EXCEEDED);
@@ -330,7 +330,7 @@ mod slow {
     fn a_body_in_tiny_chunks_takes_time_in_proportion() {
         let cost = |bytes: usize| {
             let server = ScriptedServer::always(in_chunks_of(1, &body_of(bytes)));
-            let client = Config::new(&[server.endpoint()]).request_timeout_ms(60_000).build();
+            let client = Config::over_v2(&[server.endpoint()]).request_timeout_ms(60_000).build();
             let before = processor_time();
             assert_eq!(client.get("/k").expect("an answer").value().len() + 47, bytes);
             processor_time() - before
@@ -344,7 +344,7 @@ mod slow {
     fn many_watches_that_catch_up_together_take_turns() {
         let gate = Gate::new();
         let server = store(gate.clone());
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         let watch = Watch { after_index: 1, ..Watch::default() };
         thread::scope(|scope| {
             let follow = || {
@@ -381,7 +381,7 @@ mod slow {
     fn a_deep_or_wide_answer_overflows_no_stack() {
         let get = |node: String| {
             let server = ScriptedServer::always(Reply::etcd(200, 1, &format!(r#"{{"action":"get","node":{node}}}"#)));
-            Client::of(&server.endpoint()).get("/k").map(|response| response.node.expect("a node"))
+            Client::over_v2(&server.endpoint()).get("/k").map(|response| response.node.expect("a node"))
         };
         let wide = format!(r#"{{"dir":true,"nodes":[{}]}}"#, vec!["{}"; 50_000].join(","));
         assert_eq!(get(wide).expect("a wide answer").children.len(), 50_000);

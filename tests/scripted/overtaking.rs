@@ -6,7 +6,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_client::capi::client::config::ETCD_PROTOCOL_V2;
 use etcd_client::capi::client::log::{ETCD_LOG_WARN, etcd_config_set_log};
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Failure, Get, Response, Set};
@@ -121,23 +120,18 @@ fn a_short_deadline_is_not_cut_into_pieces_that_are_too_short_for_anybody(protoc
 fn nobody_is_asked_any_more_when_the_deadline_has_passed_unnoticed() {
     let silent = [V2.member(IsSilent), V2.member(IsSilent), V2.member(IsSilent)];
     let endpoints = silent.each_ref().map(Member::endpoint);
-    // A client that has yet to detect the protocol would check the others before that.
-    let client = V2.client_with(&endpoints, |config| {
-        logging_slowly(config.protocol(ETCD_PROTOCOL_V2), Duration::from_millis(900))
-    });
+    let client = V2.client_with(&endpoints, |config| logging_slowly(config, Duration::from_millis(900)));
     assert_eq!(get(&client, 900).expect_err("all are silent").status, ETCD_ERR_DEADLINE_EXCEEDED);
-    assert_eq!(silent.each_ref().map(Member::connections), [2, 1, 1], "the vote has one connection to each");
+    assert_eq!(silent.each_ref().map(Member::calls), [1, 0, 0]);
 }
 
 #[on_both_protocols]
-fn nobody_is_connected_to_when_the_deadline_has_passed_while_another_one_failed(protocol: Protocol) {
+fn nobody_is_asked_when_the_deadline_has_passed_while_another_one_failed(protocol: Protocol) {
     let (refused, good) = (refused_endpoint(), protocol.member(Answers));
     let endpoints = [refused.endpoint(), good.endpoint()];
-    // Without the id, the client would ask all endpoints for it at the start of the call.
-    let client =
-        protocol.client_with(&endpoints, |config| logging_slowly(config.cluster_id(1), Duration::from_millis(500)));
+    let client = protocol.client_with(&endpoints, |config| logging_slowly(config, Duration::from_millis(500)));
     assert_eq!(get(&client, 400).expect_err("late").status, ETCD_ERR_DEADLINE_EXCEEDED);
-    assert_eq!(good.connections(), 0);
+    assert_eq!(good.calls(), 0);
 }
 
 /// Whether the thread goes on that was stopped.

@@ -1,28 +1,24 @@
 //! A client finds out which API its cluster serves: once, without doing anything twice, and with an error that helps where there is
 //! none.
 
-use std::io::Read;
 use std::thread;
 
 use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Set};
-use etcd_test_support::certificates::LOCAL_NAMES;
-use etcd_test_support::{Authority, ConnectProxy, GrpcReply, RawServer, Reply, ScriptedGrpc, ScriptedServer};
+use etcd_test_support::{ConnectProxy, GrpcReply, Reply, ScriptedGrpc, ScriptedServer};
 
-use crate::carriers::is_on_reqwest;
 use crate::member::Protocol::V3;
 use crate::member::v3::{answering, writes};
 use crate::operations::success;
-use crate::tls_connections::trusting;
 
 #[test]
-fn where_v2_is_served_nothing_else_is_asked() {
+fn where_v2_is_served_it_is_chosen() {
     let server = ScriptedServer::always(success());
     let client = Client::of(&server.endpoint());
     assert_eq!(client.protocol(), ETCD_PROTOCOL_AUTO);
     client.get("/k").expect("an answer");
-    assert_eq!((client.protocol(), server.requests().len(), server.connections()), (ETCD_PROTOCOL_V2, 1, 1));
+    assert_eq!((client.protocol(), server.requests().len()), (ETCD_PROTOCOL_V2, 1));
 }
 
 #[test]
@@ -31,10 +27,7 @@ fn where_grpc_alone_is_spoken_it_is_v3() {
     let client = Client::of(&server.endpoint());
     client.set("/k", "v").expect("carried out");
     assert_eq!((client.protocol(), writes(&server)), (ETCD_PROTOCOL_V3, 1));
-    // reqwest does not show what the server has said, so a socket of our own asks again. If the server has spoken first,
-    // that is the only request.
     let strangers = server.strangers();
-    assert!((1..=1 + usize::from(is_on_reqwest())).contains(&strangers), "{strangers}");
     assert_eq!(client.get("/k").expect("an answer").value(), "/k");
     assert_eq!(server.strangers(), strangers, "it is found out once");
 }
@@ -76,24 +69,15 @@ fn a_client_that_began_on_v2_keeps_to_it() {
     assert!(server.requests().iter().all(|request| request.version == "HTTP/1.1"));
 }
 
-/// The first member may have carried it out over v2, although it has not answered.
 #[test]
-fn only_a_set_that_may_be_resent_is_sent_over_both_and_says_so() {
-    let (grpc, http) = (answering(), ScriptedServer::always(Reply::hang_up()));
+fn no_call_is_tried_over_both() {
+    let (grpc, http) = (answering(), ScriptedServer::always(Reply::hang_up()).hearing_id_queries());
     let endpoints = [http.endpoint(), grpc.endpoint()];
-    let client = || Client::starting_at_first(|| Config::new(&endpoints), &endpoints[0]);
-    for failure in [client().create("/k", "v"), client().set("/k", "v")] {
-        let failure = failure.expect_err("nobody knows");
-        assert_eq!((failure.outcome, writes(&grpc)), (ETCD_MAYBE_APPLIED, 0), "{failure:?}");
-    }
-    let client = client();
-    assert!(
-        client
-            .set_with(None, "/k", "v", &Set { resend: Some(true), ..Set::default() })
-            .expect("carried out")
-            .was_resent
-    );
+    let client = Client::starting_at_first(|| Config::new(&endpoints), &endpoints[0]);
+    let resent = Set { resend: Some(true), ..Set::default() };
+    assert!(!client.set_with(None, "/k", "v", &resent).expect("carried out").was_resent);
     assert_eq!((client.protocol(), writes(&grpc)), (ETCD_PROTOCOL_V3, 1));
+    assert!(http.requests().iter().all(|request| !request.path().starts_with("/v2/keys")));
 }
 
 #[test]
@@ -110,7 +94,7 @@ fn many_first_calls_at_once_come_to_the_same() {
 
 #[test]
 fn a_port_for_http_alone_says_where_grpc_is() {
-    let server = ScriptedServer::always(Reply::v2_off());
+    let server = ScriptedServer::always(Reply::v2_off()).hearing_id_queries();
     for protocol in [ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V3] {
         let client = Config::new(&[server.endpoint()]).protocol(protocol).build();
         let failure = client.create("/k", "v").expect_err("neither v2 nor v3");
@@ -145,18 +129,6 @@ fn a_refusal_shows_v3_too() {
     assert_ne!(failure.status, ETCD_ERR_API_NOT_SERVED);
 }
 
-/// It refuses a handshake that asks for HTTP/1.1, and the client detects that it speaks another protocol.
-#[test]
-fn a_tls_port_for_grpc_alone_is_recognised() {
-    let authority = Authority::new("tests");
-    let mut tls = authority.server(&LOCAL_NAMES).server_config(None);
-    tls.alpn_protocols = vec![b"h2".to_vec()];
-    let server = RawServer::tls(tls, |_, mut stream| drop(stream.read(&mut [0; 24])));
-    let failure = trusting(&authority, &server).build().create("/k", "v").expect_err("it answers nothing");
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API_NOT_SERVED, ETCD_NOT_APPLIED), "{failure:?}");
-    assert!(failure.message.contains("it speaks gRPC alone"), "{}", failure.message);
-}
-
 /// No proxy takes requests of HTTP/2, so that what is not encrypted goes through a tunnel as well.
 #[test]
 fn grpc_goes_through_the_tunnel_of_a_proxy() {
@@ -171,7 +143,7 @@ fn grpc_goes_through_the_tunnel_of_a_proxy() {
 
 #[test]
 fn a_415_of_grpc_means_that_v2_is_not_served() {
-    let proxy = ScriptedServer::always(Reply::new(415).header("Content-Type", "application/grpc"));
+    let proxy = ScriptedServer::always(Reply::new(415).header("Content-Type", "application/grpc")).hearing_id_queries();
     let grpc = answering();
     let endpoints = [grpc.endpoint(), proxy.endpoint()];
     for first in &endpoints {
@@ -185,19 +157,52 @@ fn a_415_of_grpc_means_that_v2_is_not_served() {
 }
 
 #[test]
-fn a_failure_that_a_proxy_for_grpc_could_cause_names_the_setting_until_the_protocol_is_known() {
-    for reply in [Reply::new(502), Reply::hang_up()] {
-        let server = ScriptedServer::always(reply);
-        for protocol in [ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2] {
-            let client = Config::new(&[server.endpoint()]).protocol(protocol).build();
-            let failure = client.create("/k", "v").expect_err("no answer");
-            let names_it = failure.message.contains("etcd_config_set_protocol");
-            assert_eq!(
-                (names_it, failure.outcome),
-                (protocol == ETCD_PROTOCOL_AUTO, ETCD_MAYBE_APPLIED),
-                "{failure:?}"
-            );
-            assert_eq!(client.protocol(), protocol);
-        }
+fn an_answer_of_a_proxy_chooses_nothing_and_names_the_setting() {
+    let its_own_404 = Reply::new(404).body("<html>Not Found</html>");
+    for reply in
+        [Reply::new(502), Reply::hang_up(), Reply::new(401), Reply::new(403), its_own_404, Reply::json(200, "{}")]
+    {
+        let server = ScriptedServer::always(reply).hearing_id_queries();
+        let client = Config::new(&[server.endpoint()]).credentials("ann", "hush").build();
+        let failure = client.create("/k", "v").expect_err("no evidence");
+        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED), "{failure:?}");
+        assert!(failure.message.contains("etcd_config_set_protocol"), "{failure:?}");
+        assert_eq!(client.protocol(), ETCD_PROTOCOL_AUTO);
+        assert!(
+            server
+                .requests()
+                .iter()
+                .all(|request| request.method != "PUT" && request.header("authorization").is_none())
+        );
+    }
+}
+
+#[test]
+fn a_sidecar_whose_member_is_down_does_not_count_as_v2() {
+    let (grpc, sidecar) = (answering(), ScriptedServer::always(Reply::new(503)).hearing_id_queries());
+    let client = Client::of_all(&[grpc.endpoint(), sidecar.endpoint()]);
+    client.set("/k", "v").expect("carried out");
+    assert_eq!((client.protocol(), writes(&grpc)), (ETCD_PROTOCOL_V3, 1));
+}
+
+#[test]
+fn frozen_endpoints_fail_at_the_header_timeout_with_their_list() {
+    let frozen = [(); 3].map(|()| ScriptedServer::never_reading());
+    let client = Config::new(&frozen.each_ref().map(ScriptedServer::endpoint)).header_timeout_ms(300).build();
+    let failure = client.set("/k", "v").expect_err("frozen");
+    assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_TIMEOUT; 3]), "{failure:?}");
+}
+
+#[test]
+fn authentication_is_turned_on_only_for_a_named_protocol_where_there_are_two_stores() {
+    for (release, is_refused) in [("3.4.23", true), ("2.3.8", false)] {
+        let version = Reply::json(200, &format!(r#"{{"etcdserver":"{release}"}}"#));
+        let server = ScriptedServer::by(
+            move |request| if request.path() == "/version" { version.clone() } else { Reply::new(200) },
+        );
+        let failure = Client::of(&server.endpoint()).auth().enable().err();
+        assert_eq!(failure.map(|failure| failure.status), is_refused.then_some(ETCD_ERR_UNSUPPORTED));
+        assert_eq!(server.requests().iter().any(|request| request.method == "PUT"), !is_refused);
+        Client::over_v2(&server.endpoint()).auth().enable().expect("a named protocol");
     }
 }

@@ -2,6 +2,7 @@
 
 use std::process::Command;
 
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V2;
 use etcd_test_harness::capi::client::config::etcd_config_set_proxy;
 use etcd_test_harness::capi::client::log::ETCD_LOG_DEBUG;
 use etcd_test_harness::capi::status::*;
@@ -18,7 +19,7 @@ use crate::wire::accepted;
 const ETCD: &str = "http://etcd.invalid:2379";
 
 fn through(proxy: &ScriptedServer) -> Config {
-    Config::new(&[ETCD.into()]).proxy(Some(&proxy.endpoint()))
+    Config::over_v2(&[ETCD.into()]).proxy(Some(&proxy.endpoint()))
 }
 
 #[test]
@@ -48,7 +49,7 @@ fn a_proxy_is_told_the_whole_url_and_the_host_of_the_endpoint() {
 fn a_proxy_gets_the_credentials_of_its_url_and_the_endpoint_gets_its_own() {
     let proxy = ScriptedServer::always(accepted());
     let url = format!("http://pr%40xy:s%3Acret@{}", proxy.address());
-    let client = Config::new(&[ETCD.into()]).proxy(Some(&url)).credentials("user", "pass").build();
+    let client = Config::over_v2(&[ETCD.into()]).proxy(Some(&url)).credentials("user", "pass").build();
     client.get("/foo").expect("answered");
     let request = proxy.requests().remove(0);
     assert_eq!(request.header("proxy-authorization"), Some("Basic cHJAeHk6czpjcmV0"));
@@ -59,7 +60,7 @@ fn a_proxy_gets_the_credentials_of_its_url_and_the_endpoint_gets_its_own() {
 fn a_proxys_credentials_go_to_no_endpoint() {
     let (proxy, direct) = (ScriptedServer::always(accepted()), ScriptedServer::always(accepted()));
     let url = format!("http://proxy:secret@{}", proxy.address());
-    Config::new(&[direct.endpoint()]).proxy(Some(&url)).build().get("/foo").expect("answered");
+    Config::over_v2(&[direct.endpoint()]).proxy(Some(&url)).build().get("/foo").expect("answered");
     assert_eq!(direct.requests()[0].header("proxy-authorization"), None);
 }
 
@@ -121,7 +122,7 @@ fn a_proxy_that_fails_is_a_failing_endpoint() {
         _ => accepted(),
     });
     let other = "http://other.invalid:2379";
-    let config = || Config::new(&[ETCD.into(), other.into()]).proxy(Some(&proxy.endpoint()));
+    let config = || Config::over_v2(&[ETCD.into(), other.into()]).proxy(Some(&proxy.endpoint()));
     let client = Client::starting_at_first(config, ETCD);
     client.get("/foo").expect("the other endpoint answers");
     let failure = through(&proxy).build().create("/foo", "bar").expect_err("502");
@@ -137,7 +138,7 @@ fn only_urls_of_http_proxies_are_taken() {
             assert_eq!(unsafe { etcd_config_set_proxy(config, url.as_ptr()) }, ETCD_ERR_INVALID_ARGUMENT, "{url:?}");
             0
         };
-        drop(Config::new(&[]).change(refuse));
+        drop(Config::over_v2(&[]).change(refuse));
     }
 }
 
@@ -158,7 +159,7 @@ const EXPECTATION: &str = "SCRIPTED_PROXY_EXPECTATION";
 #[test]
 #[ignore = "run by the next test, in a process of its own"]
 fn in_this_environment() {
-    let config = Config::with_proxy_from_environment(&[ETCD.into()]);
+    let config = Config::with_proxy_from_environment(&[ETCD.into()]).protocol(ETCD_PROTOCOL_V2);
     let result = match std::env::var(EXPECTATION).as_deref() {
         Ok("proxied") => return drop(config.build().get("/foo").expect("through the proxy")),
         Ok("direct") => config.build().get("/foo"),

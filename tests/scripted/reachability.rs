@@ -46,7 +46,7 @@ fn an_idle_client_reports_each_change_once(protocol: Protocol) {
 #[test]
 fn the_callback_ends_with_its_context_queue_or_client() {
     let dead = refused_endpoint();
-    let (client, context, queue) = (Client::of(&dead.endpoint()), Context::new(), Queue::default());
+    let (client, context, queue) = (Client::over_v2(&dead.endpoint()), Context::new(), Queue::default());
     let all = [(Some(&context), None), (None, Some(&queue)), (None, None)]
         .map(|(context, queue)| client.on_reachability(context, queue));
     wait_until("the queue runs its callback", || queue.poll(0, 1) == 1);

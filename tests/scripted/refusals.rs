@@ -9,7 +9,7 @@ use crate::wire::accepted;
 /// What a get, a set, a create and a delete make of the same answer.
 fn all_refused(reply: &Reply) -> [Failure; 4] {
     let server = ScriptedServer::always(reply.clone());
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     let results = [client.get("/foo"), client.set("/foo", "x"), client.create("/foo", "x"), client.delete("/foo")];
     results.map(|result| result.expect_err("refused"))
 }
@@ -25,7 +25,7 @@ const WRITES_MAY_HAVE: [i32; 4] = [ETCD_NOT_APPLIED, ETCD_MAYBE_APPLIED, ETCD_MA
 fn unmarshal_failed_keys_response_keeps_every_field() {
     let body = r#"{"errorCode":100,"message":"Key not found","cause":"/foo","index":18}"#;
     let server = ScriptedServer::always(Reply::etcd(404, 18, body));
-    let failure = Client::of(&server.endpoint()).get("/foo").expect_err("refused");
+    let failure = Client::over_v2(&server.endpoint()).get("/foo").expect_err("refused");
     assert_eq!((failure.status, failure.http_status, failure.outcome), (ETCD_ERR_API, 404, ETCD_NOT_APPLIED));
     assert_eq!((failure.api_code, failure.api_index), (ETCD_API_KEY_NOT_FOUND, 18));
     assert_eq!(failure.api_message.as_deref(), Some("Key not found"));
@@ -146,7 +146,7 @@ fn an_excerpt_of_a_body_is_one_line_too() {
 fn http_keys_api_get_set_delete_error_for_a_broken_connection() {
     for broken in [Reply::hang_up(), Reply::reset()] {
         let server = ScriptedServer::always(broken);
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         let failure = client.get("/foo").expect_err("broken");
         assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_IO]));
         assert_eq!((failure.outcome, failure.http_status), (ETCD_NOT_APPLIED, 0));
@@ -213,7 +213,7 @@ fn a_server_without_the_v2_api_is_named_with_its_version_and_the_remedy() {
     ];
     for (version, shown, remedy) in cases {
         let server = without_v2(version);
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         let failures = [client.get("/a"), client.set("/a", "x"), client.create("/a", "x"), client.delete("/a")];
         for failure in failures.map(|result| result.expect_err("no v2")) {
             assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API_NOT_SERVED, ETCD_NOT_APPLIED));
@@ -231,7 +231,7 @@ fn the_version_is_asked_below_the_endpoints_own_path() {
         "/etcd/version" => Reply::json(200, r#"{"etcdserver":"3.5.17","etcdcluster":"3.5.0"}"#),
         _ => Reply::v2_off(),
     });
-    let failure = Client::of(&format!("{}/etcd", server.endpoint())).get("/a").expect_err("no v2");
+    let failure = Client::over_v2(&format!("{}/etcd", server.endpoint())).get("/a").expect_err("no v2");
     assert_eq!(failure.status, ETCD_ERR_API_NOT_SERVED);
     assert!(failure.message.contains("(etcd 3.5.17)"), "{}", failure.message);
 }
@@ -247,7 +247,7 @@ fn without_v2_and_silent() -> ScriptedServer {
 #[test]
 fn a_version_that_is_not_told_in_time_changes_nothing() {
     let server = without_v2_and_silent();
-    let client = Config::new(&[server.endpoint()]).header_timeout_ms(800).build();
+    let client = Config::over_v2(&[server.endpoint()]).header_timeout_ms(800).build();
     let failure = client.create("/a", "x").expect_err("no v2");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API_NOT_SERVED, ETCD_NOT_APPLIED), "{failure:?}");
 }
@@ -255,7 +255,7 @@ fn a_version_that_is_not_told_in_time_changes_nothing() {
 #[test]
 fn a_write_that_is_cut_off_while_the_version_is_asked_has_not_happened() {
     let server = without_v2_and_silent();
-    let (client, context) = (Client::of(&server.endpoint()), Context::new());
+    let (client, context) = (Client::over_v2(&server.endpoint()), Context::new());
     let failure = std::thread::scope(|scope| {
         let call = scope.spawn(|| client.create_with(Some(&context), "/a", "x").expect_err("cancelled"));
         wait_until("the version is asked", || server.requests().iter().any(|request| request.path() == "/version"));
@@ -269,7 +269,7 @@ fn a_write_that_is_cut_off_while_the_version_is_asked_has_not_happened() {
 #[test]
 fn an_endpoint_that_serves_v2_is_asked_after_one_that_does_not() {
     let (off, on) = (without_v2(Some("3.5.17")), ScriptedServer::always(accepted()));
-    let client = Client::starting_at_first(|| Config::new(&[off.endpoint(), on.endpoint()]), &off.endpoint());
+    let client = Client::starting_at_first(|| Config::over_v2(&[off.endpoint(), on.endpoint()]), &off.endpoint());
     client.create("/a", "x").expect("the second one serves it");
     client.create("/a", "x").expect("and is asked first from now on");
     let writes = |server: &ScriptedServer| server.requests().iter().filter(|request| request.method == "PUT").count();
@@ -279,6 +279,6 @@ fn an_endpoint_that_serves_v2_is_asked_after_one_that_does_not() {
 #[test]
 fn servers_that_do_not_answer_do_not_hide_that_v2_is_off_on_those_that_do() {
     let (off, refused) = (without_v2(Some("3.5.17")), refused_endpoint());
-    let failure = Client::of_all(&[off.endpoint(), refused.endpoint()]).get("/a").expect_err("no v2");
+    let failure = Config::over_v2(&[off.endpoint(), refused.endpoint()]).build().get("/a").expect_err("no v2");
     assert_eq!(failure.status, ETCD_ERR_API_NOT_SERVED, "{}", failure.message);
 }

@@ -11,13 +11,13 @@ use crate::operations::OPERATIONS;
 /// What a get makes of an answer.
 fn get(reply: Reply) -> Result<Response, Failure> {
     let server = ScriptedServer::always(reply);
-    Client::of(&server.endpoint()).get("/foo")
+    Client::over_v2(&server.endpoint()).get("/foo")
 }
 
 /// What a create makes of an answer; nothing is ever sent twice.
 fn create(reply: Reply) -> Result<Response, Failure> {
     let server = ScriptedServer::always(reply);
-    let result = Client::of(&server.endpoint()).create("/foo", "bar");
+    let result = Client::over_v2(&server.endpoint()).create("/foo", "bar");
     assert_eq!(server.requests().len(), 1);
     result
 }
@@ -157,7 +157,7 @@ fn success_is_200_or_201_and_nothing_else() {
     }
     let server = ScriptedServer::always(Reply::new(204));
     for operation in OPERATIONS {
-        let failure = operation.run(&Client::of(&server.endpoint())).expect_err(operation.name);
+        let failure = operation.run(&Client::over_v2(&server.endpoint())).expect_err(operation.name);
         assert_eq!((failure.status, failure.http_status), (ETCD_ERR_INVALID_RESPONSE, 204), "{}", operation.name);
         assert_eq!(failure.outcome, operation.outcome_when_unknown(), "{}", operation.name);
     }
@@ -267,11 +267,9 @@ fn http_cluster_client_get_version_tells_what_is_wrong() {
     ];
     for (reply, status, http_status) in cases {
         let server = ScriptedServer::always(reply);
-        let failure = Client::of(&server.endpoint()).version().expect_err("no version");
+        let failure = Client::over_v2(&server.endpoint()).version().expect_err("no version");
         assert_eq!((failure.status, failure.http_status), (status, http_status), "{failure:?}");
-        // A server without this path may serve the call over gRPC, or be a peer port.
-        let asked = if (status, http_status) == (ETCD_ERR_INVALID_RESPONSE, 404) { 3 } else { 1 };
-        assert_eq!((failure.outcome, server.requests().len()), (ETCD_NOT_APPLIED, asked));
+        assert_eq!((failure.outcome, server.requests().len()), (ETCD_NOT_APPLIED, 1));
         assert!(failure.message.contains(&server.endpoint()), "{}", failure.message);
     }
 }

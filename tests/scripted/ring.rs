@@ -1,10 +1,9 @@
 //! The pinned ring: which endpoints are tried, in what order, and which is first next time.
 
 use etcd_client::capi::status::*;
-use etcd_test_harness::{Client, Failure, Set};
+use etcd_test_harness::{Client, Config, Failure, Set};
 use etcd_test_on_both_protocols::on_both_protocols;
-use etcd_test_support::{Place, RawServer, Reply, ScriptedServer, refused_endpoint, wait_until};
-use std::io::Read;
+use etcd_test_support::{Place, Reply, ScriptedServer, refused_endpoint};
 
 use crate::member::Does::{self, *};
 use crate::member::{Member, Protocol};
@@ -57,9 +56,12 @@ fn an_unknown_http_status_ends_the_call_and_pins_its_endpoint() {
         let servers = [failing, Reply::new(418), success()].map(ScriptedServer::always);
         let endpoints = servers.each_ref().map(ScriptedServer::endpoint);
         let client = Protocol::V2.client_with(&endpoints, |config| config.quorum_reads(false));
-        for expected in [[1, 1, 0], [1, 2, 0]] {
+        let mut at_failing = None;
+        for calls in 1..=2 {
             assert_eq!(client.get("/k").expect_err("a teapot").http_status, 418);
-            assert_eq!(servers.each_ref().map(|server| server.requests().len()), expected);
+            // A read that breaks the connection of the survey gets a second copy.
+            let counts = servers.each_ref().map(|server| server.requests().len());
+            assert_eq!(counts, [*at_failing.get_or_insert(counts[0].clamp(1, 2)), calls, 0]);
         }
     }
 }
@@ -85,7 +87,7 @@ fn when_nobody_answers_the_error_lists_what_happened_at_each(protocol: Protocol)
 #[test]
 fn the_words_of_a_failing_gateway_are_told() {
     let server = ScriptedServer::always(Reply::new(502).body("bad gateway"));
-    let failure = Client::of(&server.endpoint()).get("/k").expect_err("502");
+    let failure = Client::over_v2(&server.endpoint()).get("/k").expect_err("502");
     let words = "returns server error [HTTP 502 Bad Gateway]: 'bad gateway'";
     assert!(failure.list[0].message.contains(words), "{failure:?}");
 }
@@ -124,7 +126,7 @@ fn a_one_shot_write_that_fails_moves_the_pin_and_is_not_repeated(protocol: Proto
 fn v2_no_retry_eof() {
     for operation in OPERATIONS.iter().filter(|operation| !operation.may_resend()) {
         let server = ScriptedServer::by(|_| Reply::hang_up());
-        let failure = operation.run(&Client::of(&server.endpoint())).expect_err(operation.name);
+        let failure = operation.run(&Client::over_v2(&server.endpoint())).expect_err(operation.name);
         assert_eq!((failure.status, failure.outcome), (ETCD_ERR_IO, ETCD_MAYBE_APPLIED), "{}", operation.name);
         let writes = server.requests().iter().filter(|request| request.method != "GET").count();
         assert_eq!(writes, 1, "{}", operation.name);
@@ -136,7 +138,7 @@ fn v2_no_retry_eof() {
 fn v2_no_retry_no_leader() {
     for operation in OPERATIONS.iter().filter(|operation| !operation.may_resend()) {
         let server = ScriptedServer::always(Reply::new(503));
-        let failure = operation.run(&Client::of(&server.endpoint())).expect_err(operation.name);
+        let failure = operation.run(&Client::over_v2(&server.endpoint())).expect_err(operation.name);
         assert_eq!((failure.status, failure.http_status), (ETCD_ERR_NO_LEADER, 503), "{}", operation.name);
         assert!(failure.message.contains("no leader"), "{}", failure.message);
         assert_eq!(server.requests().len(), 1 + operation.questions(), "{}", operation.name);
@@ -220,19 +222,14 @@ fn a_write_that_etcd_itself_is_unsure_of_is_never_sent_again(protocol: Protocol)
 
 #[on_both_protocols]
 fn each_endpoint_is_asked_once_per_call(protocol: Protocol) {
-    if etcd_test_harness::skips_with_futures("the connections of blocking calls") {
-        return;
-    }
-    // A close before the request is written would earn one more connection, which looks for a refusal.
-    let servers = [(); 2].map(|()| RawServer::start(|_, mut stream| drop(stream.read(&mut [0; 4096]))));
-    // Without the id, the client would open more connections to ask for it.
-    let client = protocol.client_with(&servers.each_ref().map(RawServer::http), |config| config.cluster_id(1));
+    let members = [(); 2].map(|()| protocol.member(HangsUp));
+    let client = protocol.client_with(&members.each_ref().map(Member::endpoint), |config| config.quorum_reads(false));
+    // Only a connection that the survey has left would earn a second copy.
     client.get("/k").expect_err("nobody answers");
-    // The second connection was to find out that they do not speak TLS, which is known from now on.
-    wait_until("both are probed", || servers.iter().all(|server| server.connections() == 2));
+    let before = members.each_ref().map(Member::calls);
     let failure = client.get("/k").expect_err("nobody answers");
     assert_eq!((failure.status, failure.list.len()), (ETCD_ERR_CLUSTER, 2));
-    assert_eq!(servers.map(|server| server.connections()), [3, 3]);
+    assert_eq!(members.each_ref().map(Member::calls), before.map(|calls| calls + 1));
 }
 
 // TestHTTPClusterClientResetFail: an empty list and a bad URL are refused, and the old endpoints stay.
@@ -265,8 +262,8 @@ fn the_first_endpoint_is_chosen_evenly() {
         // 1000 expected, standard deviation 26: 7 sigma.
         assert!(first.iter().all(|count| (count - 1000).abs() < 185), "{first:?}");
     };
-    assert_even(&|| Client::of_all(&endpoints).endpoints());
-    let client = Client::of_all(&endpoints);
+    assert_even(&|| Config::over_v2(&endpoints).build().endpoints());
+    let client = Config::over_v2(&endpoints).build();
     assert_even(&|| {
         client.set_endpoints(&endpoints).expect("replaced");
         client.endpoints()

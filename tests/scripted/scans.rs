@@ -15,14 +15,13 @@ use etcd_test_support::{Gate, GrpcCall, GrpcReply, ScriptedGrpc};
 use prost::Message;
 
 use crate::member::Protocol::V3;
-use crate::member::v3::is_on_a_watch_stream;
 
 const KEYS: [&str; 5] = ["k1", "k2", "k3", "k4", "k5"];
 const REVISION: i64 = 7;
 
 /// Without the question for the cluster id.
 fn pages_asked_of(server: &ScriptedGrpc) -> Vec<RangeRequest> {
-    server.calls().iter().filter(|call| !is_on_a_watch_stream(call)).map(request).collect()
+    server.calls().iter().filter(|call| call.method.ends_with("/Range")).map(request).collect()
 }
 
 fn request(call: &GrpcCall) -> RangeRequest {

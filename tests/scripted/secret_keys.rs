@@ -134,7 +134,7 @@ fn no_piece_of_a_damaged_key_is_told() {
             };
             let told = PLACES.into_iter().flat_map(|(place, give)| {
                 let journal = Journal::new();
-                let config = journal.on(Config::new(&[]), ETCD_LOG_DEBUG).change(|config| {
+                let config = journal.on(Config::over_v2(&[]), ETCD_LOG_DEBUG).change(|config| {
                     give(config, &given);
                     0
                 });
@@ -155,7 +155,7 @@ fn no_piece_of_a_key_is_told_that_is_damaged_under_a_running_client() {
     let key = &files.client().key;
     let clients = damaged(key).into_iter().enumerate().map(|(number, (how, text))| {
         let (journal, path) = (Journal::new(), files.write(&format!("{number}.key"), key));
-        let config = Config::new(&[]).endpoints(&[server.https()]).ca_file(&files.ca_path());
+        let config = Config::over_v2(&[]).endpoints(&[server.https()]).ca_file(&files.ca_path());
         let config = config.client_cert_files(&files.client_paths().0, Some(&path));
         (journal.on(config, ETCD_LOG_DEBUG).build(), journal, path, how, text)
     });

@@ -80,7 +80,7 @@ fn no_piece_of_a_user_or_password_in_a_url_is_told_however_malformed_it_is() {
         let url = form.replace('H', &address).replace('U', USER).replace('P', PASSWORD);
         let c_url = CString::new(url.as_str()).expect("text");
         let journal = Journal::new();
-        let config = || journal.on(Config::new(&[]), ETCD_LOG_DEBUG);
+        let config = || journal.on(Config::over_v2(&[]), ETCD_LOG_DEBUG);
         let with = |set: unsafe extern "C" fn(*mut etcd_config, *const c_char) -> i32| {
             config().change(|config| {
                 // SAFETY: the configuration is alive, the string lives for the call.
@@ -215,7 +215,7 @@ fn no_piece_of_a_password_is_told_that_a_tunnel_repeats() {
     let encoded = STANDARD.encode(format!("{USER}:{PASSWORD}"));
     let answer = format!("HTTP/1.1 403 {encoded} {PASSWORD}\r\n\r\n").leak();
     let proxy = ConnectProxy::answering(answer, None);
-    let config = Config::new(&[]).endpoints(&["https://etcd.invalid:2379".to_owned()]);
+    let config = Config::over_v2(&[]).endpoints(&["https://etcd.invalid:2379".to_owned()]);
     let client = config.proxy(Some(&format!("http://{USER}:{PASSWORD}@{}", proxy.address()))).build();
     let told = texts(&client.get("/a").expect_err("no tunnel"));
     assert_hidden(PASSWORD, &told, "the password");

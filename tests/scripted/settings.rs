@@ -36,7 +36,7 @@ fn headers_reach_the_endpoints_of_both_apis_and_no_stranger() {
 #[test]
 fn a_running_client_sends_its_new_authorization_on_the_same_connection() {
     let (v2, v3) = (ScriptedServer::always(accepted()), denying());
-    let client_of = |endpoint| Config::new(&[endpoint]).set("headers", "Authorization: Bearer one").build();
+    let client_of = |endpoint| Config::over_v2(&[endpoint]).set("headers", "Authorization: Bearer one").build();
     let (keys, kv) = (client_of(v2.endpoint()), client_of(v3.endpoint()));
     for next in ["Bearer two", "", ""] {
         drop((keys.get("/a"), kv.kv().get("a")));
@@ -106,14 +106,18 @@ fn the_value_of_a_header_that_a_server_repeats_is_hidden() {
 }
 
 #[test]
-fn a_path_gets_one_warning_and_only_over_v3() {
-    let (v2, v3, journal) = (ScriptedServer::always(accepted()), denying(), Journal::new());
-    let client_of = |endpoint| journal.on(Config::new(&[format!("{endpoint}/team-a")]), ETCD_LOG_WARN).build();
+fn a_path_is_refused_over_v3() {
+    let (v2, v3) = (ScriptedServer::always(accepted()), denying());
+    let client_of = |endpoint| Config::new(&[format!("{endpoint}/team-a")]).credentials("ann", "hush").build();
     client_of(v2.endpoint()).get("/a").expect("a get");
-    assert_eq!(warnings(&journal), [""; 0]);
     let client = client_of(v3.endpoint());
-    (0..2).for_each(|_| drop(client.kv().get("a").expect_err("denied")));
-    assert!(matches!(&warnings(&journal)[..], [line] if line.contains("/team-a apply only to the v2 API")));
+    let watcher = client.kv().watch("a", &Default::default()).expect("a watcher");
+    for failure in [client.kv().put("a", "v").err(), client.get("/a").err(), watcher.ready().err()] {
+        let failure = failure.expect("a path");
+        assert!(failure.message.contains("/team-a has a path or a query"), "{failure:?}");
+        assert_eq!(failure.outcome, etcd_test_harness::capi::status::ETCD_NOT_APPLIED);
+    }
+    assert_eq!(v3.calls(), []);
 }
 
 #[test]

@@ -12,7 +12,7 @@ use crate::member::v2::member;
 fn the_json_comes_as_the_server_gave_it() {
     let body = r#"{"name":"m0","counts":{"a": 1},"text":"\u0000"}"#;
     let server = ScriptedServer::always(Reply::json(200, &format!("{body}\n")));
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     for kind in ["self", "store", "leader"] {
         assert_eq!(client.stats(kind).expect(kind), body);
     }
@@ -24,7 +24,7 @@ fn the_json_comes_as_the_server_gave_it() {
 #[test]
 fn an_unknown_kind_is_refused_and_nothing_is_sent() {
     let server = ScriptedServer::always(Reply::json(200, "{}"));
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     for kind in ["", "Self", "members", "../keys"] {
         let failure = client.stats(kind).expect_err(kind);
         assert_eq!(failure.status, ETCD_ERR_INVALID_ARGUMENT);
@@ -44,7 +44,7 @@ fn what_is_no_json_is_an_error() {
         (Reply::v2_off(), ETCD_ERR_API_NOT_SERVED),
     ] {
         let server = ScriptedServer::always(reply);
-        let failure = Client::of(&server.endpoint()).stats("self").expect_err("no JSON");
+        let failure = Client::over_v2(&server.endpoint()).stats("self").expect_err("no JSON");
         assert_eq!(failure.status, status, "{failure:?}");
     }
 }
@@ -62,7 +62,7 @@ fn a_follower_is_left_for_the_leader_and_keeps_the_pin() {
     let leading = ScriptedServer::always(Reply::json(200, r#"{"leader":"x","followers":{}}"#));
     let following = follower(Arc::new(Mutex::new(vec![leading.endpoint()])));
     let client = Client::starting_at_first(
-        || etcd_test_harness::Config::new(&[following.endpoint(), leading.endpoint()]),
+        || etcd_test_harness::Config::over_v2(&[following.endpoint(), leading.endpoint()]),
         &following.endpoint(),
     );
     assert_eq!(client.stats("leader").expect("the leader's"), r#"{"leader":"x","followers":{}}"#);
@@ -73,13 +73,13 @@ fn a_follower_is_left_for_the_leader_and_keeps_the_pin() {
 #[test]
 fn a_leader_out_of_reach_is_named() {
     let following = follower(Arc::new(Mutex::new(vec!["http://leader.invalid:2379".into()])));
-    let failure = Client::of(&following.endpoint()).stats("leader").expect_err("not among the endpoints");
+    let failure = Client::over_v2(&following.endpoint()).stats("leader").expect_err("not among the endpoints");
     assert_eq!(failure.status, ETCD_ERR_NO_LEADER_ENDPOINT);
     assert!(failure.message.contains("http://leader.invalid:2379"), "{}", failure.message);
     // One that leads no more.
     let leaders = Arc::new(Mutex::new(Vec::new()));
     let following = follower(leaders.clone());
     leaders.lock().expect("the leader").push(following.endpoint());
-    let failure = Client::of(&following.endpoint()).stats("leader").expect_err("no leader");
+    let failure = Client::over_v2(&following.endpoint()).stats("leader").expect_err("no leader");
     assert_eq!(failure.status, ETCD_ERR_NO_LEADER_ENDPOINT);
 }

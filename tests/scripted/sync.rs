@@ -92,7 +92,7 @@ fn what_is_no_list_of_v2_keeps_the_endpoints_too() {
     ];
     for (reply, status) in cases {
         let server = ScriptedServer::always(reply);
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         let failure = client.sync().expect_err("a sync");
         assert_eq!(failure.status, status, "{failure:?}");
         assert_eq!(client.endpoints(), [server.endpoint()]);
@@ -262,7 +262,7 @@ fn an_advertised_place_where_something_else_answers_is_not_started_at() {
     let gets = |server: &ScriptedServer| {
         server.requests().iter().filter(|request| request.path().starts_with("/v2/keys")).count()
     };
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     client.sync().expect("a sync");
     client.get("/k").expect("the configured endpoint answers");
     assert_eq!((gets(&server), strangers.iter().map(gets).sum::<usize>()), (1, 0));
@@ -282,7 +282,7 @@ fn of_cluster(id: &'static str, advertised: &str) -> ScriptedServer {
 fn a_connection_to_an_advertised_address_begins_with_the_question_whose_it_is() {
     let found = of_cluster("cafe", "http://127.0.0.1:1");
     let server = of_cluster("cafe", &found.endpoint());
-    let client = Client::of(&server.endpoint().replace("http://", "http://u:p@"));
+    let client = Client::over_v2(&server.endpoint().replace("http://", "http://u:p@"));
     client.sync().expect("a sync");
     (0..3).for_each(|_| drop(client.get("/k").expect("an answer")));
     let first = |request: &Request| (request.path().to_owned(), request.header("authorization").is_some());
@@ -311,7 +311,7 @@ fn a_cancelled_sync_ends_at_once_and_changes_nothing(protocol: Protocol) {
     let hanging = HangingListener::new();
     for member in [advertising(protocol, &[hanging.endpoint()]), protocol.member(IsSilent)] {
         let client = protocol.client_of([&member]);
-        let context = Context::new();
+        let context = Context::with_timeout_ms(60_000);
         thread::scope(|scope| {
             let syncing = scope.spawn(|| client.sync_with(Some(&context)).expect_err("cancelled"));
             wait_until("it is asked", || member.lists() > 0);
@@ -345,7 +345,7 @@ fn endpoints_set_while_a_sync_runs_win(protocol: Protocol) {
 fn credentials_in_the_url_of_the_only_endpoint_go_along_to_what_it_advertises() {
     let other = ScriptedServer::always(success());
     let member = advertising(Protocol::V2, &[other.endpoint()]);
-    let client = Client::of(&member.endpoint().replace("http://", "http://u:p@"));
+    let client = Client::over_v2(&member.endpoint().replace("http://", "http://u:p@"));
     client.sync().expect("a sync");
     client.get("/k").expect("an answer");
     assert_eq!(other.requests()[0].header("authorization"), Some("Basic dTpw"));

@@ -29,7 +29,7 @@ pub(crate) fn client(authority: &Authority, server: &RawServer) -> Client {
 }
 
 pub(crate) fn trusting(authority: &Authority, server: &RawServer) -> Config {
-    Config::new(&[]).endpoints(&[server.https()]).ca_pem(authority.pem())
+    Config::over_v2(&[]).endpoints(&[server.https()]).ca_pem(authority.pem())
 }
 
 fn close(mut stream: TlsStream) {
@@ -186,7 +186,7 @@ fn a_redirect_may_lead_from_plain_text_to_tls_and_never_back() {
     use etcd_test_support::{Reply, ScriptedServer};
     let (authority, encrypted) = server(|_, mut stream| answer_all(&mut stream));
     let up = ScriptedServer::always(Reply::new(307).header("Location", &format!("{}/x", encrypted.https())));
-    let config = Config::new(&[up.endpoint()]).ca_pem(authority.pem());
+    let config = Config::over_v2(&[up.endpoint()]).ca_pem(authority.pem());
     config.build().set("/foo", "bar").expect("followed");
     assert_eq!(encrypted.connections(), 1);
 

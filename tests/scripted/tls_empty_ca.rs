@@ -14,7 +14,7 @@ const HTTPS: &str = "https://etcd.invalid:2379";
 const HTTP: &str = "http://etcd.invalid:2379";
 
 fn config(endpoints: &str) -> Config {
-    Config::new(&[]).set("endpoints", endpoints)
+    Config::over_v2(&[]).set("endpoints", endpoints)
 }
 
 fn log_of(config: Config, level: i32) -> String {

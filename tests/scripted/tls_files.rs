@@ -40,11 +40,11 @@ fn a_ca_file_that_cannot_be_used_is_refused_when_the_client_is_made() {
     ];
     for (name, content, words) in cases {
         let path = files.write(name, content);
-        let message = refused(Config::new(&[]).ca_file(&path));
+        let message = refused(Config::over_v2(&[]).ca_file(&path));
         assert!(message.contains(&path) && message.contains(words), "{message}");
     }
     for path in ["/no/such/file.pem", "/dev/zero", "/tmp"] {
-        let message = refused(Config::new(&[]).ca_file(path));
+        let message = refused(Config::over_v2(&[]).ca_file(path));
         assert!(message.contains(path), "{message}");
     }
 }
@@ -65,14 +65,14 @@ fn a_client_certificate_that_cannot_be_used_is_refused_when_the_client_is_made()
     ];
     for (name, content, words) in cases {
         let path = files.write(name, content);
-        let message = refused(Config::new(&[]).client_cert_files(&certificate, Some(&path)));
+        let message = refused(Config::over_v2(&[]).client_cert_files(&certificate, Some(&path)));
         assert!(message.contains(&path) && message.contains(words), "{message}");
     }
-    let message = refused(Config::new(&[]).client_cert_files(&key, Some(&key)));
+    let message = refused(Config::over_v2(&[]).client_cert_files(&key, Some(&key)));
     assert!(message.contains("holds no certificate"), "{message}");
-    let message = refused(Config::new(&[]).client_cert_files(&certificate, None));
+    let message = refused(Config::over_v2(&[]).client_cert_files(&certificate, None));
     assert!(message.contains("holds no private key"), "{message}");
-    Config::new(&[]).client_cert_files(&certificate, Some(&key)).build();
+    Config::over_v2(&[]).client_cert_files(&certificate, Some(&key)).build();
 }
 
 #[test]
@@ -109,7 +109,7 @@ fn texts_that_cannot_be_used_are_refused_at_once() {
         }
         0
     };
-    Config::new(&[]).change(check).build();
+    Config::over_v2(&[]).change(check).build();
 }
 
 #[test]
@@ -119,13 +119,13 @@ fn pem_is_read_as_editors_write_it() {
     let server = closing(files.authority(), None);
     let of_two_files = format!("\u{feff}{}\u{feff}{ca}", other.pem());
     for text in [format!("\u{feff}{ca}"), of_two_files, ca.replace('\n', "\r\n")] {
-        let config = || Config::new(&[]).endpoints(&[server.https()]);
+        let config = || Config::over_v2(&[]).endpoints(&[server.https()]);
         config().ca_pem(&text).build().get("/a").expect("a text");
         config().ca_file(&files.write("other.pem", &text)).build().get("/a").expect("a file");
     }
     let with_mark = |text: &str| format!("\u{feff}{text}");
     let (certificate, key) = (with_mark(&files.client().certificate), with_mark(&files.client().key));
-    Config::new(&[]).client_cert_pem(&certificate, &key).build();
+    Config::over_v2(&[]).client_cert_pem(&certificate, &key).build();
 }
 
 /// Answers one request per connection, so that each call makes a connection of its own.
@@ -147,7 +147,7 @@ fn a_ca_file_that_changes_is_read_again_and_a_broken_one_changes_nothing() {
     let next = Authority::new("the next authority");
     let (old, new) = (closing(files.authority(), None), closing(&next, None));
     let journal = Journal::new();
-    let config = || Config::new(&[]).endpoints(&[old.https()]).ca_file(&files.ca_path());
+    let config = || Config::over_v2(&[]).endpoints(&[old.https()]).ca_file(&files.ca_path());
     let client = journal.on(config(), ETCD_LOG_INFO).build();
     client.get("/foo").expect("the old authority");
 
@@ -173,7 +173,7 @@ fn a_ca_file_that_changes_is_read_again_and_a_broken_one_changes_nothing() {
 #[test]
 fn a_second_client_of_the_same_process_needs_the_files_too() {
     let files = TlsFiles::new();
-    let config = Config::new(&[]).ca_file(&files.ca_path()).change(|config| {
+    let config = Config::over_v2(&[]).ca_file(&files.ca_path()).change(|config| {
         let mut first = std::ptr::null_mut();
         // SAFETY: the configuration is alive, and the client is freed once.
         unsafe {
@@ -191,7 +191,7 @@ fn connections_that_are_open_survive_a_change_of_the_files() {
     let files = TlsFiles::new();
     let config = files.server().server_config(None);
     let server = RawServer::tls(config, |_, mut stream| answer_all(&mut stream));
-    let client = Config::new(&[]).endpoints(&[server.https()]).ca_file(&files.ca_path()).build();
+    let client = Config::over_v2(&[]).endpoints(&[server.https()]).ca_file(&files.ca_path()).build();
     client.get("/foo").expect("answered");
     files.write("ca.pem", Authority::new("other").pem());
     std::thread::sleep(std::time::Duration::from_millis(1100));
@@ -212,7 +212,7 @@ fn a_key_from_a_named_pipe_is_read_once_and_serves_after_a_reload() {
     let pipe = named_pipe(&files, "pipe");
     let (path, key) = (pipe.clone(), files.client().key.clone());
     std::thread::spawn(move || fs::write(path, key));
-    let config = Config::new(&[]).endpoints(&[server.https()]).ca_file(&files.ca_path());
+    let config = Config::over_v2(&[]).endpoints(&[server.https()]).ca_file(&files.ca_path());
     let client = journal.on(config.client_cert_files(&files.client_paths().0, Some(&pipe)), ETCD_LOG_INFO).build();
     let logs = |words: &str| {
         wait_until(words, || {
@@ -233,7 +233,7 @@ fn a_second_certificate_that_is_passed_over_is_named_by_its_line() {
     let first = files.authority().pem().trim_end();
     let joined = format!("{first}{}", Authority::new("second").pem());
     let path = files.write("joined.pem", &joined);
-    let config = || Config::new(&[]).endpoints(&[server.https()]);
+    let config = || Config::over_v2(&[]).endpoints(&[server.https()]);
     for (config, source) in [(config().ca_file(&path), path.as_str()), (config().ca_pem(&joined), "text of the CA")] {
         let journal = Journal::new();
         journal.on(config, ETCD_LOG_WARN).build().get("/foo").expect("the first is trusted");
@@ -261,7 +261,7 @@ fn a_client_certificate_behind_a_link_that_is_turned_is_read_again() {
     let path = |name: &str| directory.join(name).display().to_string();
     let old = closing(files.authority(), Some(files.authority()));
     let new = closing(files.authority(), Some(&other));
-    let config = Config::new(&[]).endpoints(&[old.https()]).ca_file(&files.ca_path());
+    let config = Config::over_v2(&[]).endpoints(&[old.https()]).ca_file(&files.ca_path());
     let client = config.client_cert_files(&path("tls.crt"), Some(&path("tls.key"))).build();
     client.get("/foo").expect("the first certificate");
 
@@ -275,7 +275,7 @@ fn a_client_certificate_behind_a_link_that_is_turned_is_read_again() {
 #[ignore = "run by the test before, in a process of its own"]
 fn with_the_systems_authorities() {
     let Ok(server) = std::env::var("SCRIPTED_TLS_SERVER") else { return };
-    let config = Config::new(&[]).endpoints(&[server]);
+    let config = Config::over_v2(&[]).endpoints(&[server]);
     let other = Authority::new("other");
     let config = match (std::env::var_os("SCRIPTED_TLS_BOTH"), std::env::var_os("SCRIPTED_TLS_OTHER")) {
         (Some(_), _) => config.ca_pem(other.pem()).system_roots(true),

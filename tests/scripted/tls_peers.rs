@@ -207,7 +207,7 @@ fn a_plain_request_that_is_answered_with_a_tls_alert_was_not_read() {
             let _ = stream.shutdown(Shutdown::Write);
         }
     });
-    let message = refusal(Client::of(&server.http()).create("/foo", "bar"));
+    let message = refusal(Client::over_v2(&server.http()).create("/foo", "bar"));
     assert!(message.contains("the server speaks TLS: use https://"), "{message}");
 }
 
@@ -219,7 +219,7 @@ fn the_refusal_of_gos_http_server_is_understood() {
                 stream.write_all(b"HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n");
         }
     });
-    let message = refusal(Client::of(&server.http()).create("/foo", "bar"));
+    let message = refusal(Client::over_v2(&server.http()).create("/foo", "bar"));
     assert!(message.contains("the server speaks TLS: use https://"), "{message}");
 }
 
@@ -235,7 +235,7 @@ fn https_to_a_server_of_plain_text_is_told_so_and_sends_nothing_in_plain_text() 
             let _ = stream.write_all(answer.as_bytes());
             let _ = stream.shutdown(Shutdown::Write);
         });
-        let config = Config::new(&[]).endpoints(&[server.https()]).credentials("user", "secret").system_roots(true);
+        let config = Config::over_v2(&[]).endpoints(&[server.https()]).credentials("user", "secret").system_roots(true);
         let message = refusal(config.ca_pem(Authority::new("a").pem()).build().create("/foo", "bar"));
         assert!(message.contains("does not speak TLS: use http://"), "{message}");
         // reqwest does not tell how far the handshake had got, so a socket of our own repeats it.
@@ -256,7 +256,7 @@ fn a_call_that_waits_for_etcd_outlasts_hangups_but_not_an_answer_in_plain_text()
         }
         let _ = stream.shutdown(Shutdown::Write);
     });
-    let config = Config::new(&[]).endpoints(&[server.https()]).ca_pem(Authority::new("a").pem());
+    let config = Config::over_v2(&[]).endpoints(&[server.https()]).ca_pem(Authority::new("a").pem());
     let message = refusal(config.wait_for_ready().build().kv().put("a", "1"));
     assert_eq!(server.connections(), 4, "{message}");
 }
@@ -285,7 +285,8 @@ fn tls_over_a_unix_socket_checks_for_localhost_or_the_name_that_is_set() {
     let path = |name: &str| dir.path().join(name).display().to_string();
     unix_server(&path("local"), authority.server(&["localhost"]).server_config(None));
     unix_server(&path("named"), authority.server(&["etcd.example.com"]).server_config(None));
-    let config = |name: &str| Config::new(&[]).endpoints(&[format!("unixs://{}", path(name))]).ca_pem(authority.pem());
+    let config =
+        |name: &str| Config::over_v2(&[]).endpoints(&[format!("unixs://{}", path(name))]).ca_pem(authority.pem());
     let client = config("local").build();
     for _ in 0..10 {
         client.create("/foo", "bar").expect("answered");
@@ -302,7 +303,7 @@ fn the_curl_line_of_an_https_endpoint_can_be_pasted_and_shows_no_key() {
     let server = answering(Protocol::V2, files.server().server_config(Some(files.authority())));
     let (certificate, key) = files.client_paths();
     let journal = Journal::new();
-    let config = Config::new(&[]).endpoints(&[server.endpoint()]).ca_file(&files.ca_path());
+    let config = Config::over_v2(&[]).endpoints(&[server.endpoint()]).ca_file(&files.ca_path());
     let config = config.client_cert_files(&certificate, Some(&key)).credentials("user", "hush");
     journal.on(config, ETCD_LOG_DEBUG).build().get("/foo").expect("answered");
     let line = journal.lines().remove(0).1;
@@ -325,7 +326,7 @@ fn the_curl_line_says_k_for_skip_verify_and_nothing_of_texts_in_memory() {
     let server = answering(Protocol::V2, files.server().server_config(None));
     let journal = Journal::new();
     let config =
-        Config::new(&[]).endpoints(&[server.endpoint()]).insecure_skip_verify().ca_pem(files.authority().pem());
+        Config::over_v2(&[]).endpoints(&[server.endpoint()]).insecure_skip_verify().ca_pem(files.authority().pem());
     let config = config.client_cert_pem(&files.client().certificate, &files.client().key);
     journal.on(config, ETCD_LOG_DEBUG).build().get("/foo").expect("answered");
     let line = journal.lines().pop().expect("a line").1;

@@ -5,12 +5,12 @@ use std::sync::{Arc, Mutex};
 use etcd_client::capi::client::log::ETCD_LOG_WARN;
 use etcd_client::testing::messages::{PutResponse, ResponseHeader};
 use etcd_test_harness::Context;
-use etcd_test_support::{GrpcCall, GrpcReply, ScriptedGrpc, wait_until};
+use etcd_test_harness::capi::status::*;
+use etcd_test_support::{GrpcCall, GrpcReply, ScriptedGrpc};
 use prost::Message;
 
 use crate::log::Journal;
 use crate::member::Protocol::V3;
-use crate::member::v3::is_on_a_watch_stream;
 
 const OWN: u64 = 0xcafe;
 const STRAY: u64 = 0xbeef;
@@ -42,7 +42,7 @@ impl Server {
     }
 
     fn calls(&self) -> Vec<GrpcCall> {
-        self.grpc.calls().into_iter().filter(|call| !is_on_a_watch_stream(call)).collect()
+        self.grpc.calls().into_iter().filter(|call| call.method.contains(".KV/")).collect()
     }
 }
 
@@ -66,11 +66,10 @@ fn a_server_that_was_still_starting_is_asked_for_its_id_again() {
 fn members_that_are_still_starting_do_not_make_a_stray_one_the_majority() {
     let servers = [of_cluster(STRAY), starting(), starting()].map(Server::new);
     let client = V3.client(&endpoints(&servers));
-    client.kv().put("k", "v").expect("the only server that works");
+    client.kv().put("k", "v").expect_err("one of three");
     servers[1..].iter().for_each(|member| member.change_to(of_cluster(OWN)));
-    wait_until("the client has moved to the majority", || {
-        client.kv().get("k").is_ok_and(|got| got.revision == OWN as i64)
-    });
+    assert_eq!(client.kv().put("k", "v").expect("the majority").revision, OWN as i64);
+    assert_eq!(servers[0].calls(), []);
 }
 
 #[test]
@@ -84,10 +83,21 @@ fn members_that_wait_for_their_disks_are_not_left_for_a_stray_one() {
 }
 
 #[test]
-fn an_even_split_gets_a_warning_that_names_both_clusters() {
-    let (servers, journal) = ([OWN, STRAY].map(of_cluster).map(Server::new), Journal::new());
+fn an_even_split_is_an_error_that_names_both_clusters() {
+    let servers = [OWN, STRAY].map(of_cluster).map(Server::new);
+    let failure = V3.client(&endpoints(&servers)).kv().put("k", "v").expect_err("a tie");
+    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED));
+    for words in ["the cluster cafe", "the cluster beef", "etcd_config_set_cluster_id"] {
+        assert!(failure.message.contains(words), "{failure:?}");
+    }
+    assert!(servers.iter().all(|server| server.calls().is_empty()));
+}
+
+#[test]
+fn a_verdict_that_lacks_an_answer_gets_a_warning() {
+    let (servers, journal) = ([of_cluster(OWN), starting()].map(Server::new), Journal::new());
     let client = V3.client_with(&endpoints(&servers), |config| journal.on(config, ETCD_LOG_WARN));
-    client.kv().put("k", "v").expect("either cluster");
-    let is_warning = |line: &str| ["none has most", "has cafe", "has beef"].iter().all(|words| line.contains(words));
-    assert!(journal.lines().iter().any(|(_, line)| is_warning(line)), "{:?}", journal.lines());
+    client.kv().put("k", "v").expect("half of the servers");
+    let expected = format!("without an answer from {}", servers[1].grpc.endpoint());
+    assert!(journal.lines().iter().any(|(_, line)| line.contains(&expected)), "{:?}", journal.lines());
 }

@@ -12,7 +12,7 @@ fn two_events_in_one_answer_are_both_delivered_in_one_event_mode_too() {
         vec![Reply::etcd(200, 30, &format!("{}{}", event(31), event(32)))],
         stream(32, &[]),
     );
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     let watcher = watch(&client, &Watch { stream: false, ..Watch::default() });
     assert_eq!(indexes(&watcher, 2), [31, 32]);
     server.wait_for_requests(2);
@@ -33,7 +33,7 @@ fn cut_after(cut: usize, is_stream: bool) {
             _ => stream(33, &[]),
         })
     });
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     let watcher = watch(&client, &Watch { stream: is_stream, ..Watch::default() });
     assert_eq!(indexes(&watcher, 3), [31, 32, 33], "cut after {cut} bytes, stream: {is_stream}");
     let again = wait_indexes(&server.requests())[1];
@@ -45,7 +45,7 @@ fn cut_after(cut: usize, is_stream: bool) {
 fn an_empty_body_is_asked_for_again_and_not_in_a_hot_loop() {
     let ask = |stream| {
         let server = ScriptedServer::always(Reply::etcd(200, 30, ""));
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         let watcher = watch(&client, &Watch { stream, ..Watch::default() });
         let failure = watcher.next_within(1500).expect_err("nothing comes");
         assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{failure:?}");
@@ -67,7 +67,7 @@ fn an_empty_body_after_a_while_is_followed_by_the_event() {
             20 => Reply::etcd(200, 19, ""),
             _ => crate::watching::stream(19, &[event(20)]),
         });
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         let options = Watch { stream, ..after(19) };
         let watcher = watch(&client, &options);
         if stream {
@@ -101,7 +101,7 @@ fn what_is_no_event_is_told_and_the_position_stays() {
     for (body, is_stream) in cases.iter().flat_map(|body| [(body, true), (body, false)]) {
         let bad = if is_stream { head(19).unfinished_chunks([*body]) } else { Reply::etcd(200, 19, body) };
         let server = ScriptedServer::sequence_then(vec![bad], stream(19, &[event(20)]));
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         let watcher = watch(&client, &Watch { stream: is_stream, ..after(19) });
         let failure = fails(&watcher);
         assert_eq!(failure.status, ETCD_ERR_INVALID_RESPONSE, "{body}: {failure:?}");
@@ -115,7 +115,7 @@ fn what_is_no_event_is_told_and_the_position_stays() {
 fn an_answer_that_ends_in_the_middle_of_an_event_is_told_and_the_watch_goes_on() {
     for body in ["null", r#"{"action":"set""#] {
         let server = ScriptedServer::sequence(vec![Reply::etcd(200, 19, body), one(20)]);
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         let watcher = watch(&client, &Watch { stream: false, ..after(19) });
         let failure = fails(&watcher);
         assert_eq!(failure.status, ETCD_ERR_INVALID_RESPONSE, "{body}: {failure:?}");
@@ -144,7 +144,7 @@ fn bad_heads_are_told_and_the_watch_goes_on() {
     for (bad, status, http_status) in cases {
         let shown = format!("{bad:?}");
         let server = ScriptedServer::sequence_then(vec![bad], stream(19, &[event(20)]));
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         let watcher = watch(&client, &after(19));
         let failure = fails(&watcher);
         assert_eq!((failure.status, failure.http_status), (status, http_status), "{shown}: {failure:?}");
@@ -156,7 +156,7 @@ fn bad_heads_are_told_and_the_watch_goes_on() {
 #[test]
 fn a_refusal_names_code_and_index() {
     let server = ScriptedServer::always(refusal(400, 401, 5000));
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     let failure = fails(&watch(&client, &after(19)));
     assert_eq!((failure.api_code, failure.api_index), (ETCD_API_EVENT_INDEX_CLEARED, 5000));
     assert_eq!(failure.endpoint, Some(server.endpoint()));
@@ -165,7 +165,7 @@ fn a_refusal_names_code_and_index() {
 #[test]
 fn the_missing_api_is_told() {
     let server = ScriptedServer::always(Reply::v2_off());
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     let failure = fails(&watch(&client, &Watch::default()));
     assert_eq!(failure.status, ETCD_ERR_API_NOT_SERVED, "{failure:?}");
 }
@@ -176,7 +176,7 @@ fn an_event_from_before_the_position_is_refused_and_gaps_are_fine() {
         vec![stream(19, &[event(25), event(25)])],
         stream(25, &[event(900), event(u64::MAX)]),
     );
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     let watcher = watch(&client, &after(19));
     assert_eq!(indexes(&watcher, 1), [25]);
     assert_eq!(fails(&watcher).status, ETCD_ERR_INVALID_RESPONSE, "the same event twice");
@@ -192,7 +192,7 @@ fn a_removal_that_a_stream_tells_twice_is_one_event() {
             |index| event(index).replace("\"set\"", &format!("\"{action}\"")).replace("\"value\":\"v26\",", "");
         let events = [event(25), removal(26), removal(26), event(27), removal(28), removal(28), removal(30)];
         let server = ScriptedServer::always(stream(19, &events));
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         let watcher = watch(&client, &after(24));
         assert_eq!(indexes(&watcher, 5), [25, 26, 27, 28, 30], "{action}");
         assert_eq!(wait_indexes(&server.requests()), [25], "{action}: in one request");
@@ -204,7 +204,7 @@ fn a_server_without_the_index_header_is_watched_all_the_same() {
     let bare = |events: &[String]| Reply::new(200).unfinished_chunks(events.to_vec());
     let server =
         ScriptedServer::sequence_then(vec![bare(&[event(20), event(25)]).reset_at(Place::End)], bare(&[event(26)]));
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     let watcher = watch(&client, &Watch::default());
     assert_eq!(indexes(&watcher, 3), [20, 25, 26]);
     assert_eq!(wait_indexes(&server.requests()), [0, 26]);
@@ -214,7 +214,7 @@ fn a_server_without_the_index_header_is_watched_all_the_same() {
 fn white_space_hides_no_event() {
     let pieces: Vec<String> = (0..64).map(|_| " \r\n\t".repeat(4096)).chain([event(31)]).collect();
     let server = ScriptedServer::always(head(30).unfinished_chunks(pieces));
-    assert_eq!(next(&watch(&Client::of(&server.endpoint()), &Watch::default())).value(), "v31");
+    assert_eq!(next(&watch(&Client::over_v2(&server.endpoint()), &Watch::default())).value(), "v31");
 }
 
 mod slow {
@@ -226,7 +226,7 @@ mod slow {
         for size in 1..=body.len() {
             let pieces: Vec<Vec<u8>> = body.as_bytes().chunks(size).map(<[u8]>::to_vec).collect();
             let server = ScriptedServer::always(head(30).unfinished_chunks(pieces));
-            let client = Client::of(&server.endpoint());
+            let client = Client::over_v2(&server.endpoint());
             assert_eq!(indexes(&watch(&client, &Watch::default()), 3), [31, 33, 34], "pieces of {size} bytes");
         }
     }
@@ -248,7 +248,7 @@ mod slow {
     #[test]
     fn an_event_of_megabytes_is_delivered() {
         let server = ScriptedServer::always(stream(30, &[event_of("/k", &"x".repeat(3 << 20), 31), event(32)]));
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         let watcher = watch(&client, &Watch::default());
         assert_eq!((next(&watcher).value().len(), next(&watcher).value()), (3 << 20, "v32"));
     }

@@ -43,7 +43,7 @@ fn a_user_with_narrow_rights_gets_what_a_dead_connection_has_missed() {
             request if request.path() == "/v2/keys/k" => head(400).unfinished_chunks(["{"]),
             _ => alive(400),
         });
-        assert_eq!(indexes(&watch(&Client::of(&server.endpoint()), &after(30)), 1), [40], "{right}");
+        assert_eq!(indexes(&watch(&Client::over_v2(&server.endpoint()), &after(30)), 1), [40], "{right}");
     }
 }
 
@@ -54,7 +54,7 @@ fn a_user_with_narrow_rights_is_told_of_a_replaced_store() {
         Some(_) => stream(5, &[]),
         None => alive(5),
     });
-    let watcher = watch(&Client::of(&server.endpoint()), &after(99));
+    let watcher = watch(&Client::over_v2(&server.endpoint()), &after(99));
     assert_eq!(indexes(&watcher, 1), [100]);
     let failure = fails(&watcher);
     assert!(failure.message.contains("a store at index 5"), "{failure:?}");
@@ -76,7 +76,7 @@ fn a_member_that_lags_is_no_restored_store_and_all_watchers_share_the_read_that_
         }
         None => alive(100).wait_at(Place::Start, &all_have_returned),
     });
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     let watchers = [(); WATCHERS].map(|()| watch(&client, &Watch { idle_timeout_ms: 60_000, ..after(99) }));
     watchers.iter().for_each(|watcher| assert_eq!(indexes(watcher, 1), [100]));
     watchers.iter().for_each(|watcher| assert_eq!(indexes(watcher, 1), [101]));
@@ -92,7 +92,7 @@ fn a_restore_is_noticed_behind_a_proxy_that_holds_the_next_request_back() {
             Some(_) => Reply::raw(""),
             None => alive(99),
         });
-        let watcher = watch(&Client::of(&server.endpoint()), &Watch { stream, ..after(99) });
+        let watcher = watch(&Client::over_v2(&server.endpoint()), &Watch { stream, ..after(99) });
         assert_eq!(indexes(&watcher, 1), [100]);
         let failure = fails(&watcher);
         assert!(failure.message.contains("a store at index 99"), "{failure:?}");
@@ -102,14 +102,14 @@ fn a_restore_is_noticed_behind_a_proxy_that_holds_the_next_request_back() {
 #[test]
 fn a_restore_is_noticed_by_a_watcher_whose_connection_has_died_in_silence() {
     let server = ScriptedServer::by(|request| if is_watch(request) { stream(120, &[]) } else { alive(100) });
-    let failure = fails(&watch(&Client::of(&server.endpoint()), &after(120)));
+    let failure = fails(&watch(&Client::over_v2(&server.endpoint()), &after(120)));
     assert!(failure.message.contains("a store at index 100"), "{failure:?}");
 }
 
 #[test]
 fn a_get_that_refuses_isolated_members_needs_only_its_own_rights() {
     let server = permitting("/k*", |_| alive(30));
-    let client = Config::new(&[server.endpoint()]).refuse_isolated(true).build();
+    let client = Config::over_v2(&[server.endpoint()]).refuse_isolated(true).build();
     assert_eq!(client.get("/k").expect_err("there is no key").api_code, ETCD_API_KEY_NOT_FOUND);
     // An alarm of the v3 store would make that page negative.
     assert!(server.requests().iter().all(|request| request.path() != "/health"));
@@ -118,7 +118,7 @@ fn a_get_that_refuses_isolated_members_needs_only_its_own_rights() {
 #[test]
 fn a_refused_probe_is_not_repeated() {
     let server = permitting("/k*", |request| if is_watch(request) { stream(30, &[]) } else { alive(30) });
-    let watchers = [watch(&Client::of(&server.endpoint()), &after(30))];
+    let watchers = [watch(&Client::over_v2(&server.endpoint()), &after(30))];
     wait_until("there were three probes", || {
         assert_quiet(&watchers);
         server.requests().iter().filter(|request| request.query().contains("quorum=true")).count() >= 3
@@ -140,7 +140,7 @@ fn a_late_answer_to_an_earlier_probe_counts_for_all_watchers() {
         resent.open();
         Reply::raw("")
     });
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     let watchers = [(); 3].map(|()| watch(&client, &Watch { idle_timeout_ms: 60_000, ..after(30) }));
     std::thread::scope(|scope| {
         for watcher in &watchers {
@@ -166,7 +166,8 @@ mod slow {
             if is_watch(request) { stream(index, &[]) } else { alive(index) }
         });
         let journal = Journal::new();
-        let client = journal.on(Config::new(&[server.endpoint()]), ETCD_LOG_WARN).credentials("app", "secret").build();
+        let client =
+            journal.on(Config::over_v2(&[server.endpoint()]), ETCD_LOG_WARN).credentials("app", "secret").build();
         let watchers: Vec<_> =
             (0..40).map(|key| client.watch(&format!("/{key}"), &after(30)).expect("a watcher")).collect();
         wait_until("four watchers have checked the history", || {

@@ -187,7 +187,7 @@ fn a_failing_member_is_not_asked_in_a_hot_loop_by_any_reader() {
 fn a_member_that_fails_slowly_or_ends_each_watch_at_once_is_not_asked_in_a_hot_loop_either() {
     for reply in [Reply::new(500).drip(10, Duration::from_millis(1)), Reply::etcd(200, 30, "")] {
         let server = ScriptedServer::always(reply.clone());
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         drop(failures_for(&watch(&client, &after(19)), Duration::from_millis(1000), 300));
         let count = server.requests().len();
         assert!(count <= 12, "{count} requests in a second: {reply:?}");
@@ -233,7 +233,7 @@ fn a_watch_of_single_events_that_broke_before_its_first_event_resumes_where_it_b
             _ => stream(44, &[]),
         }
     });
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     let watcher = watch(&client, &Watch { stream: false, ..Watch::default() });
     assert_eq!(indexes(&watcher, 4), [42, 43, 44, 45]);
 }
@@ -250,7 +250,7 @@ fn a_stream_that_the_server_ends_is_caught_up_with_on_the_same_member() {
             (_, index) => panic!("{index}"),
         }
     });
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     let watcher = watch(&client, &Watch::default());
     assert_eq!(indexes(&watcher, 12), (31..=42).collect::<Vec<_>>());
 }

@@ -79,7 +79,7 @@ fn another_cluster_is_told_or_its_state_is_handed_over_and_its_watch_begins_ther
                 (_, index) => panic!("{index}"),
             }
         });
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         let watcher = watch(&client, &Watch { resync, ..after(19) });
         assert_eq!(indexes(&watcher, 1), [20]);
         if resync {
@@ -114,7 +114,7 @@ fn another_cluster_stays_another_one_when_its_state_cannot_be_read_at_once() {
             (_, index) => panic!("{index}"),
         }
     });
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     let watcher = watch(&client, &Watch { resync: true, ..after(19) });
     assert_eq!(indexes(&watcher, 1), [20]);
     assert_eq!(fails(&watcher).api_code, 110);
@@ -134,7 +134,7 @@ fn history_that_answers_late_is_waited_for() {
             request if wait_index(request) <= 13 => one(15).drip(40, Duration::from_millis(150)),
             _ => head(20).unfinished_chunks(Vec::<String>::new()),
         });
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         let watcher = watch(&client, &after(10));
         assert_eq!(indexes(&watcher, 1), [12]);
         if place == Place::Start {
@@ -155,7 +155,7 @@ fn a_stream_whose_event_from_the_history_comes_late_loses_nothing() {
         request if wait_index(request) <= 14 => one(14),
         _ => head(20).chunks([event(21)]),
     });
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     let watcher = watch(&client, &after(10));
     let started = Instant::now();
     watcher.next_within(1800).expect_err("the member is alive, and silent");
@@ -174,7 +174,7 @@ fn a_quiet_watch_on_a_store_that_outruns_its_history_is_not_thrown_out_of_it() {
         request if wait_index(request) > 0 && wait_index(request) + 1000 < store() => refusal(400, 401, store()),
         _ => stream(store(), &[]),
     });
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     let watcher = watch(&client, &Watch { idle_timeout_ms: 1000, ..Watch::default() });
     let failure = watcher.next_within(4500).expect_err("it is quiet");
     assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{failure:?}");
@@ -204,7 +204,7 @@ fn a_quiet_watch_keeps_up_with_busy_hidden_keys_below_it() {
             _ => stream(store, &[event(store + 1)]),
         }
     });
-    let watcher = watch(&Client::of(&server.endpoint()), &Watch { recursive: true, ..Watch::default() });
+    let watcher = watch(&Client::over_v2(&server.endpoint()), &Watch { recursive: true, ..Watch::default() });
     assert_eq!(indexes(&watcher, 1), [LAST + 1]);
 }
 
@@ -224,7 +224,7 @@ mod slow {
                 (_, Some(11)) => stream(200, &[event_of("/large", "", 11)]),
                 (_, Some(index)) => head(index).chunks([event_of("/large", &large, index)]),
             });
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         let unread: Vec<_> = (0..3).map(|_| client.watch("/large", &after(10)).expect("a watcher")).collect();
         // A watcher begins when a thread waits for it.
         unread.iter().for_each(|watcher| assert_eq!(indexes(watcher, 1), [11]));

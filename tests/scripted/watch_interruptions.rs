@@ -237,7 +237,7 @@ fn neither_header_timeout_nor_request_timeout_ends_a_watch(protocol: Protocol) {
 fn a_watch_without_a_stream_waits_for_its_head_beyond_both_timeouts() {
     let gate = Gate::new();
     let server = ScriptedServer::always(one(31).wait_at(Place::Start, &gate));
-    let client = Config::new(&[server.endpoint()]).header_timeout_ms(50).request_timeout_ms(100).build();
+    let client = Config::over_v2(&[server.endpoint()]).header_timeout_ms(50).request_timeout_ms(100).build();
     let watcher = watch(&client, &Watch { stream: false, ..after(30) });
     assert_eq!(watcher.next_within(300).expect_err("nothing yet").status, ETCD_ERR_DEADLINE_EXCEEDED);
     gate.open();
@@ -260,7 +260,7 @@ mod slow {
             let pieces = events.chunks(3).map(<[String]>::concat);
             head(next - 1).unfinished_chunks(pieces).drip(300, Duration::from_micros(200))
         });
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         let watcher = watch(&client, &Watch::default());
         let (mut seen, mut cancelled) = (Vec::new(), 0);
         while seen.len() < usize::try_from(COUNT).expect("small") {

@@ -28,7 +28,7 @@ fn a_watch_that_has_found_an_event_in_the_history_has_caught_up_with_its_next_re
         11 => stream(20, &[event(12)]),
         _ => stream(20, &[event(21)]),
     });
-    let watcher = watch(&Client::of(&server.endpoint()), &after(10));
+    let watcher = watch(&Client::over_v2(&server.endpoint()), &after(10));
     assert_eq!(indexes(&watcher, 2), [12, 21]);
     assert_eq!(wait_indexes(&server.requests()), [11, 13]);
 }
@@ -46,7 +46,7 @@ fn a_live_stream_is_kept_when_the_store_outruns_its_history_elsewhere() {
         }
         _ => refusal(400, 401, now()),
     });
-    let watcher = watch(&Client::of(&server.endpoint()), &Watch { idle_timeout_ms: 1000, ..Watch::default() });
+    let watcher = watch(&Client::over_v2(&server.endpoint()), &Watch { idle_timeout_ms: 1000, ..Watch::default() });
     wait_until("the member was asked some times", || {
         let failure = watcher.next_within(50).expect_err("nothing has happened to the key");
         assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{failure:?}");
@@ -70,7 +70,7 @@ fn what_a_dead_connection_does_not_bring_comes_from_the_history() {
                 None => stream(50, &[event(51)]),
             },
         });
-        let watcher = watch(&Client::of(&server.endpoint()), &impatient(30));
+        let watcher = watch(&Client::over_v2(&server.endpoint()), &impatient(30));
         assert_eq!(indexes(&watcher, events.len() + 1), [events, vec![51]].concat());
     }
 }
@@ -94,7 +94,7 @@ fn where_a_dead_connection_has_swallowed_more_than_the_history_holds_the_watch_d
             _ => stream(5000, &[event(5001)]),
         });
         let options = Watch { resync, idle_timeout_ms: 1000, ..Watch::default() };
-        let watcher = watch(&Client::of(&server.endpoint()), &options);
+        let watcher = watch(&Client::over_v2(&server.endpoint()), &options);
         wait_until("the history was looked into", || {
             watcher.next_within(50).expect_err("nothing comes");
             server.requests().iter().any(|request| is_watch(request) && !is_stream(request))
@@ -140,7 +140,7 @@ fn behind_a_proxy_that_holds_streams_back_a_watch_asks_without_one() {
                 let (store, now) = store_at(30);
                 let checked = Gate::new();
                 let server = buffering(now, passes_heads, checked.clone());
-                let watcher = watch(&Client::of(&server.endpoint()), &impatient(after_index));
+                let watcher = watch(&Client::over_v2(&server.endpoint()), &impatient(after_index));
                 wait_until("the watch has begun", || watcher.next_within(10).is_err() && checked.is_open());
                 store.store(33, Ordering::SeqCst);
                 assert_eq!(indexes(&watcher, 3), [31, 32, 33], "heads pass: {passes_heads}");
@@ -163,7 +163,7 @@ fn a_gateway_that_does_not_wait_as_long_as_the_watch_is_asked_again_without_a_wo
         watches += 1;
         if watches == 1 { Reply::new(504).wait_at(Place::Start, &waiting) } else { one(31) }
     });
-    let watcher = watch(&Client::of(&server.endpoint()), &Watch { stream: false, ..after(30) });
+    let watcher = watch(&Client::over_v2(&server.endpoint()), &Watch { stream: false, ..after(30) });
     wait_until("the member was asked whether it is alive", || {
         watcher.next_within(20).expect_err("nothing has happened");
         // The first check only tells that the watch has begun.
@@ -184,7 +184,7 @@ fn an_answer_without_an_event_is_asked_for_again_while_the_history_is_read() {
             index if index <= 20 => one(index),
             _ => stream(20, &[event(21)]),
         });
-        let watcher = watch(&Client::of(&server.endpoint()), &after(10));
+        let watcher = watch(&Client::over_v2(&server.endpoint()), &after(10));
         assert_eq!(indexes(&watcher, 11), (11..=21).collect::<Vec<_>>());
     }
 }
@@ -207,7 +207,7 @@ fn a_quiet_watch_is_moved_along_as_soon_as_the_store_runs_away() {
         request if is_stream(request) => stream(2000, &[event(2001)]),
         _ => stream(300, &[]),
     });
-    let watcher = watch(&Client::of(&server.endpoint()), &Watch::default());
+    let watcher = watch(&Client::over_v2(&server.endpoint()), &Watch::default());
     let look = |is_it: fn(&Request) -> bool| {
         watcher.next_within(20).expect_err("nothing has happened to the key");
         server.requests().iter().any(is_it)

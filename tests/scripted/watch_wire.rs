@@ -19,7 +19,7 @@ fn a_watch_sends_what_go_sends_and_stream_where_one_request_is_to_bring_many_eve
     ];
     for (options, query) in cases {
         let server = ScriptedServer::always(stream(30, &[event(31)]));
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         assert_eq!(next(&watch(&client, &options)).value(), "v31");
         let request = &server.requests()[0];
         assert_eq!((request.method.as_str(), request.path(), request.query()), ("GET", "/v2/keys/k", query));
@@ -30,7 +30,7 @@ fn a_watch_sends_what_go_sends_and_stream_where_one_request_is_to_bring_many_eve
 #[test]
 fn a_watcher_with_an_index_makes_no_traffic_before_it_is_read() {
     let server = ScriptedServer::always(alive(30));
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     let watchers: Vec<_> = (0..10).map(|_| watch(&client, &after(30))).collect();
     assert_eq!(watchers[3].stop(0), ETCD_OK);
     drop(watchers);
@@ -46,7 +46,7 @@ fn credentials_keys_prefix_and_the_path_of_the_endpoint_are_used_by_watch_histor
         _ => stream(20, &[]),
     });
     let endpoint = format!("{}/sub", server.endpoint());
-    let make = Config::new(&[endpoint]).credentials("root", "pass word").keys_prefix("/other/keys");
+    let make = Config::over_v2(&[endpoint]).credentials("root", "pass word").keys_prefix("/other/keys");
     let client = make.build();
     let watcher = client.watch("/a b", &Watch { idle_timeout_ms: 1000, ..after(10) }).expect("a watcher");
     assert_eq!(indexes(&watcher, 2), [12, 13]);
@@ -70,7 +70,7 @@ fn one_event_mode_asks_for_the_index_behind_the_last_event_over_one_connection()
         44 => head(99).chunks([event(50)]),
         _ => head(99).unfinished_chunks(Vec::<String>::new()),
     });
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     let watcher = watch(&client, &Watch { stream: false, ..after(19) });
     assert_eq!(indexes(&watcher, 3), [42, 43, 50]);
     server.wait_for_requests(4);
@@ -81,11 +81,11 @@ fn one_event_mode_asks_for_the_index_behind_the_last_event_over_one_connection()
 #[test]
 fn the_index_of_an_event_is_its_own_where_the_header_is_older() {
     let server = ScriptedServer::always(stream(30, &[event(31), event(35)]));
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     let watcher = watch(&client, &Watch::default());
     assert_eq!((next(&watcher).index, next(&watcher).index), (31, 35));
     let server = ScriptedServer::always(Reply::etcd(200, 99, &event(42)));
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     assert_eq!(next(&watch(&client, &Watch { stream: false, ..after(19) })).index, 99, "as in Go");
 }
 
@@ -97,7 +97,7 @@ fn a_watch_follows_redirects_and_takes_its_credentials_only_to_a_configured_endp
         ScriptedServer::by(move |request| Reply::new(307).header("Location", &format!("{to}{}", request.target)));
     for is_configured in [false, true] {
         let endpoints = if is_configured { vec![first.endpoint(), target.endpoint()] } else { vec![first.endpoint()] };
-        let make = || Config::new(&endpoints).credentials("u", "p");
+        let make = || Config::over_v2(&endpoints).credentials("u", "p");
         let client = Client::starting_at_first(make, &first.endpoint());
         assert_eq!(next(&watch(&client, &after(19))).value(), "v31");
         let request = target.requests().pop().expect("a request");

@@ -97,7 +97,7 @@ pub(crate) fn indexes(watcher: &Watcher, count: usize) -> Vec<u64> {
 
 /// A client that starts at the first of these.
 pub(crate) fn starting_at_first(endpoints: &[String]) -> Client {
-    Client::starting_at_first(|| Config::new(endpoints), &endpoints[0])
+    Client::starting_at_first(|| Config::over_v2(endpoints), &endpoints[0])
 }
 
 /// Calls `next` again and again for so long, and gives the failures.

@@ -24,7 +24,7 @@ pub(crate) fn accepted() -> Reply {
 /// The one request that a call sends to `path` of a server.
 fn sent_to(path: &str, prefix: &str, call: impl FnOnce(&Client) -> Answer) -> Request {
     let server = ScriptedServer::always(accepted());
-    let client = Config::new(&[format!("{}{path}", server.endpoint())]).keys_prefix(prefix).build();
+    let client = Config::over_v2(&[format!("{}{path}", server.endpoint())]).keys_prefix(prefix).build();
     call(&client).expect("accepted");
     // A refresh has asked for the version before.
     let sent: Vec<_> = server.requests().into_iter().filter(|request| !request.target.ends_with("/version")).collect();
@@ -54,7 +54,7 @@ fn v2_keys_url_helper_joins_endpoint_prefix_and_key() {
     ];
     for (endpoint, prefix, key, url) in cases {
         let proxy = ScriptedServer::always(accepted());
-        let config = Config::new(&[endpoint.to_owned()]).keys_prefix(prefix);
+        let config = Config::over_v2(&[endpoint.to_owned()]).keys_prefix(prefix);
         config.proxy(Some(&proxy.endpoint())).build().get(key).expect(url);
         let request = proxy.requests().remove(0);
         assert_eq!(request.target, format!("{url}?quorum=true&recursive=false&sorted=false"));
@@ -66,7 +66,7 @@ fn v2_keys_url_helper_joins_endpoint_prefix_and_key() {
 #[test]
 fn v2_keys_url_helper_carries_the_scheme_through_and_never_makes_https_plain() {
     let proxy = ScriptedServer::always(Reply::new(403));
-    let config = Config::new(&["https://example.com".into()]).proxy(Some(&proxy.endpoint()));
+    let config = Config::over_v2(&["https://example.com".into()]).proxy(Some(&proxy.endpoint()));
     // The machine may have no certificate authorities.
     config.insecure_skip_verify().build().get("/secret").expect_err("the proxy refuses");
     let asked = proxy.requests().remove(0);
@@ -92,7 +92,7 @@ fn keys_are_cleaned_as_go_cleans_them() {
 fn no_key_leaves_the_keys() {
     // Go sends GET /v2/members for the first one.
     let server = ScriptedServer::always(accepted());
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     for key in ["../members", "..", "/a/../../x"] {
         for failure in
             [client.get(key), client.set(key, "x"), client.create_in_order(key, "x", None), client.delete(key)]
@@ -107,7 +107,7 @@ fn no_key_leaves_the_keys() {
 #[test]
 fn a_key_that_is_not_utf_8_is_refused_and_nothing_is_sent() {
     let server = ScriptedServer::always(accepted());
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     let key = c"/foo\xff".as_ptr();
     let mut error = null_mut();
     // SAFETY: everything lives for the call; the error is read and freed once.
@@ -132,7 +132,7 @@ fn get_action_always_sends_its_three_flags() {
         assert_eq!(form(&request), ("GET", format!("/v2/keys/foo/bar?{query}").as_str(), None, ""));
     }
     let server = ScriptedServer::always(accepted());
-    Config::new(&[server.endpoint()]).quorum_reads(false).build().get("/foo").expect("answered");
+    Config::over_v2(&[server.endpoint()]).quorum_reads(false).build().get("/foo").expect("answered");
     assert_eq!(server.requests()[0].query(), "quorum=false&recursive=false&sorted=false");
 }
 
@@ -272,7 +272,7 @@ fn a_query_that_has_a_name_twice_keeps_both_as_url_values_does() {
 #[test]
 fn http_cluster_client_get_version_asks_as_go_does() {
     let server = ScriptedServer::always(Reply::json(200, r#"{"etcdserver":"3.4.23","etcdcluster":"3.4.0"}"#));
-    let version = Client::of(&server.endpoint()).version().expect("a version");
+    let version = Client::over_v2(&server.endpoint()).version().expect("a version");
     assert_eq!(version, ("3.4.23".to_owned(), "3.4.0".to_owned()));
     let request = server.requests().remove(0);
     assert_eq!(form(&request), ("GET", "/version?quorum=false&recursive=false&sorted=false", None, ""));
@@ -281,7 +281,7 @@ fn http_cluster_client_get_version_asks_as_go_does() {
 #[test]
 fn the_headers_are_few() {
     let server = ScriptedServer::always(accepted());
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     client.get("/a").expect("answered");
     client.set("/a", "v").expect("answered");
     client.create_in_order("/a", "v", None).expect("answered");

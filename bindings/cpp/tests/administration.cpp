@@ -92,7 +92,8 @@ static void users_and_roles_are_kept(const etcd::client& client)
 static void auth_is_enabled_and_disabled(const etcd::client& client)
 {
     CHECK_SUCCESS(client.auth_user_add("root", "secret"), "the user root");
-    const auto root = etcd::client::make(etcd::config().add_endpoint(check::endpoints()).credentials("root", "secret"));
+    const auto root = etcd::client::make(
+        etcd::config().add_endpoint(check::endpoints()).protocol(client.protocol()).credentials("root", "secret"));
     for (const bool is_async : {false, true}) {
         CHECK_SUCCESS(is_async ? root->auth_enable_async().await() : root->auth_enable(), "auth is enabled");
         CHECK(client.auth_status().value() && client.auth_status_async().await().value(), "and says so");

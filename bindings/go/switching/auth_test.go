@@ -46,7 +46,9 @@ func TestUsersRolesAndLogins(t *testing.T) {
 	check(t, err)
 	equal(t, names, []string{"ann", "root"})
 
-	check(t, client.NewAuthAPI(anyone).Enable(ctx))
+	// A server with v2 has two stores, of which this protects one.
+	t.Setenv("ETCD_CLIENT_SETTINGS", either(*overV2, "protocol=v2", ""))
+	check(t, client.NewAuthAPI(as("", "")).Enable(ctx))
 	equal(t, show(client.NewKeysAPI(as("ann", "first")).Get(ctx, "/b", nil)), "refused 100")
 	equal(t, show(client.NewKeysAPI(as("ann", "first")).Set(ctx, "/a", "1", nil)), "refused 110")
 	equal(t, show(client.NewKeysAPI(as("ann", "wrong")).Get(ctx, "/b", nil)), "refused 110")

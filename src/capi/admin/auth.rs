@@ -24,6 +24,8 @@ use crate::types::value::Kind;
 /// applied it.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: client is NULL.
+/// ETCD_ERR_UNSUPPORTED: etcd serves both v2 and v3, and the protocol is ETCD_PROTOCOL_AUTO. Each store has its own users,
+/// and this call protects only one, so name that with etcd_config_set_protocol.
 /// ETCD_ERR_AUTH: etcd refused the request. etcd_error_api_message returns the reason, such as "auth: No root user
 /// available, please create one" or "auth: already enabled" (HTTP 409), or "Insufficient credentials" (HTTP 401).
 /// The other statuses of etcd_auth_status also apply. A write that must not be retried returns the failure of its one

@@ -82,7 +82,7 @@ pub unsafe extern "C" fn etcd_config_free(config: *mut etcd_config) {
 /// its interface, as in http://[fe80::1%25eth0]:2379. The relative path of a socket refers to the working directory at
 /// the time of this call, unless the absolute path would be too long for a socket, at about 100 bytes.
 ///
-/// A path and a query apply only over v2. Over v3 they are ignored, and the client logs a warning.
+/// Only v2 can use a path or a query. A call over v3 to such an endpoint fails unsent, with ETCD_ERR_INVALID_ARGUMENT.
 ///
 /// The path is kept as a prefix. The library appends the API path, such as /v2/keys, and etcd_client_new
 /// rejects an endpoint that already contains it. A query is merged into every request, as in the Go client. Keep
@@ -364,7 +364,8 @@ pub unsafe extern "C" fn etcd_config_set_new_keys_as_set(config: *mut etcd_confi
 /// check costs each new connection a round trip.
 ///
 /// A server that reports no id, such as etcd's grpc-proxy, is accepted, and a call that names its server is not checked.
-/// A restore can change the id. Default: 0, with which the client takes the cluster that most endpoints belong to.
+/// A restore can change the id. Default: 0, with which a new client asks all its servers, and takes the cluster of most.
+/// If their answers leave a doubt, calls fail unsent with ETCD_ERR_CLUSTER.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
 #[unsafe(no_mangle)]
@@ -408,7 +409,7 @@ pub unsafe extern "C" fn etcd_config_set_proxy(config: *mut etcd_config, url: *c
 /// between them. If an upgrade removes v2, calls fail with ETCD_ERR_API_NOT_SERVED until the program creates a new
 /// client. If no endpoint serves v2 but another member holds a v2 store with keys or a login, calls for keys and users
 /// fail with that status too. Programs that share keys should use the same protocol: set it explicitly if any of them
-/// runs during an upgrade.
+/// runs during an upgrade. Also set it if a proxy hides /v2/members, which is how the client recognises v2.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the protocol is unknown. etcd_client_new then fails and reports the
 /// reason, unless a later call replaces the setting.

@@ -118,10 +118,11 @@ unsafe fn health(endpoint: *const c_char) -> Result<Call<bool>> {
 /// An unhealthy member is not an error: the call returns ETCD_OK and sets `healthy` to false. `healthy` is also false
 /// after every failure.
 ///
+/// The /health of a member that serves v2 crashes members on etcd 3.6. So a client first asks all its endpoints for their
+/// releases, and checks over v3 if it finds both kinds.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: client or healthy is NULL, or endpoint is not a URL.
 /// ETCD_ERR_UNSUPPORTED: the server has no /health (before etcd 2.0).
-/// ETCD_ERR_API_NOT_SERVED: the member serves v2, so its /health would crash an endpoint on etcd 3.6, and the client
-/// cannot ask over v3 instead. To know that, a client's first call asks all its endpoints what they are.
 /// ETCD_ERR_CONNECT, ETCD_ERR_DNS, ETCD_ERR_TLS, ETCD_ERR_IO, ETCD_ERR_TIMEOUT, ETCD_ERR_HTTP_STATUS,
 /// ETCD_ERR_NO_LEADER, ETCD_ERR_TOO_MANY_REDIRECTS, ETCD_ERR_BAD_REDIRECT: the given endpoint failed.
 /// ETCD_ERR_CLUSTER: no endpoint was given, and none responded.

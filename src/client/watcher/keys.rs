@@ -1,4 +1,4 @@
-//! The watcher of the keys API. Its task follows the key over v2, and goes on over v3 if the cluster serves only that.
+//! The watcher of the keys API. Its task waits for the client's protocol, and then follows the key over that.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -11,13 +11,13 @@ use crate::client::dispatcher::Dispatcher;
 use crate::client::idle_watches::IdleWatch;
 use crate::client::{Client, idle_watches};
 use crate::cluster::config::Protocol;
+use crate::cluster::membership::state::Need;
 use crate::cluster::watch::inbox::Contents;
 use crate::cluster::watch::start::Start;
 use crate::cluster::watch::{Events, report};
 use crate::common::backoff::pauses;
-use crate::common::error::{Effect, Error, Result};
+use crate::common::error::Result;
 use crate::common::mutex::Mutex;
-use crate::common::status::Status;
 use crate::compat::watch::CompatWatch;
 use crate::rt::future::BoxFuture;
 use crate::types::keys::WatchOptions;
@@ -63,7 +63,7 @@ impl Watcher<KeysSource> {
         let watched = WatchedKey::new(&cluster.config.keys.prefix, key, options.recursive)?;
         let mut subject = Subject { key: key.to_owned(), watched, options, start_over_v2: None, start_over_v3: None };
         if subject.options.after_index == 0 {
-            let protocol = cluster.protocol.get();
+            let protocol = cluster.membership.protocol();
             if protocol != Protocol::V3 {
                 subject.start_over_v2 = Some(v2::watch::start::add(cluster, &subject.watched));
             }
@@ -132,45 +132,23 @@ impl Source for KeysSource {
 /// that a watch allocates only what it needs.
 async fn follow(subject: Subject, dispatcher: Dispatcher, events: Arc<Events>) {
     let Subject { key, watched, options, start_over_v2, start_over_v3 } = subject;
-    if dispatcher.cluster().protocol.get() != Protocol::V3 {
-        let (caller, state) = (dispatcher.caller.clone(), dispatcher.state.v2_watches.clone());
-        let mut follower = HttpWatch::new(caller, state, &key, watched, options.clone(), start_over_v2, events.clone());
-        let dispatcher = &dispatcher;
-        Box::pin(async move {
-            while let Some(error) = follower.run_until_error().await {
-                if let Some(error) = Box::pin(detect_protocol(dispatcher, error)).await {
-                    follower.report(error).await;
-                }
-            }
-        })
-        .await;
+    let mut pauses = pauses::BACKGROUND;
+    while dispatcher.protocol() == Protocol::Auto {
+        if let Err(error) = Box::pin(dispatcher.caller.verdict(Need::Protocol)).await {
+            Box::pin(report(&events, &mut pauses, error)).await;
+        }
+    }
+    if dispatcher.protocol() == Protocol::V2 {
+        let state = dispatcher.state.v2_watches.clone();
+        let mut follower = HttpWatch::new(dispatcher.caller, state, &key, watched, options, start_over_v2, events);
+        return Box::pin(async move { follower.run().await }).await;
     }
     let state = dispatcher.state.compat.clone();
     match CompatWatch::new(dispatcher.into_v3(), state, key, options, start_over_v3, events.clone()) {
         Ok(mut follower) => Box::pin(async move { follower.run().await }).await,
         // The keys prefix is valid only on v2.
-        Err(error) => {
-            let mut pauses = pauses::BACKGROUND;
-            loop {
-                report(&events, &mut pauses, error.clone()).await;
-            }
-        }
-    }
-}
-
-/// Learns from the error of a v2 watch which API the cluster serves. Returns None if the watch continues on v3.
-async fn detect_protocol(dispatcher: &Dispatcher, error: Error) -> Option<Error> {
-    match dispatcher.cluster().protocol.get() {
-        Protocol::Auto => {}
-        // Another call or watch has detected v3 meanwhile.
-        Protocol::V3 if error.status() == Status::ApiNotServed => {}
-        Protocol::V2 | Protocol::V3 => return Some(error),
-    }
-    let dispatcher =
-        Dispatcher { caller: dispatcher.caller.bounded().with_shared_deadline(), state: dispatcher.state.clone() };
-    match dispatcher.caller.choose_protocol(Some(&error), Effect::Read).await {
-        Ok(Protocol::V3) => None,
-        Ok(_) => Some(error),
-        Err(error) => Some(error),
+        Err(error) => loop {
+            report(&events, &mut pauses, error.clone()).await;
+        },
     }
 }

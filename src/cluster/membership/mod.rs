@@ -1,37 +1,24 @@
-//! What the members are: which cluster they form, whether they serve v2, and which releases they run. During an upgrade
-//! or after a loss of data they differ, so no lasting choice rests on the one member that happens to answer.
+//! Chooses a client's cluster and its protocol. Members differ during an upgrade or after a loss of data, so no lasting
+//! choice rests on the one that happens to answer.
 //!
-//! Main types: `Identity` (the client's cluster), `ChosenProtocol` (v2 or v3) and `Releases`. All are fields of `Cluster`.
+//! A call that lacks a verdict waits for the *survey*, a task that asks all servers at once. Each gets a *report*, in which
+//! silence counts for nothing. Two pure functions judge the reports: one chooses the cluster, and the other the protocol
+//! among that cluster's servers. Without enough evidence, the calls that wait fail unsent. Later, a new connection with
+//! another id is refused, and starts another survey.
 //!
-//! Start reading at `requests.rs`, which both protocols call before and after each request.
+//! Main types: `Membership` (the verdicts, a field of `Cluster`) and `Report`.
 //!
-//! **The cluster** is the one that the application has named, or else that of most endpoints. `vote.rs` asks them all,
-//! `tally.rs` chooses by their answers, and `identity.rs` keeps the choice. `first_vote.rs` runs the first vote beside the
-//! first request. `own_cluster.rs` then judges each new connection, and calls another vote when it meets another id.
-//!
-//! **The protocol** is the one that the application has set, or else v2 if an endpoint serves it, or else v3.
-//! `protocol_choice.rs` decides that at the first call, and `protocol.rs` keeps it. Before it takes v3 on an etcd that
-//! could serve v2, `second_store.rs` asks the other members. Beside a stray member, `address_survey.rs` also asks the
-//! addresses of the endpoints. The vote rules v2 out if it meets a member that v2 would crash, and `health_guard.rs`
-//! extends that to `/health`. `v2_knowledge.rs` keeps what is known of each endpoint.
-//!
-//! **The releases** decide which requests are safe, because every member applies a write. `releases.rs` keeps what each
-//! server has reported, and `release_survey.rs` asks those that no call goes to.
-//!
-//! The requests for all this come from `cluster/probe.rs`, and `address_families.rs` aims them at each server of a name.
+//! Start reading at `verdict.rs`, which has the rules. `survey.rs` gathers the reports from `servers.rs` and keeps its
+//! verdicts in `state.rs`, for which `waiting.rs` lets calls wait. `second_store.rs` looks at the other members before v3
+//! is chosen, and `connection_check.rs` at each new connection. `releases.rs` knows whether all members can take a batch.
+//! The requests for all this come from `cluster/probe.rs`.
 
-mod address_families;
-mod address_survey;
-mod first_vote;
-mod health_guard;
-pub mod identity;
-mod own_cluster;
-pub mod protocol;
-pub mod protocol_choice;
-mod release_survey;
+mod connection_check;
 pub mod releases;
-pub mod requests;
+pub mod report;
 mod second_store;
-mod tally;
-mod v2_knowledge;
-mod vote;
+mod servers;
+pub mod state;
+mod survey;
+pub mod verdict;
+mod waiting;

@@ -20,7 +20,6 @@ use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::status::Status;
 use crate::net::grpc::status::Refusal;
 use crate::types::value::Value;
-use crate::v3::Api;
 use crate::v3::beside_3_4::HarmTo34;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
@@ -29,9 +28,10 @@ use crate::v3::request::Request;
 use crate::v3::wire::decode::Decode;
 use crate::v3::wire::messages::{
     AuthDoneResponse, AuthEmptyRequest, AuthNamesResponse, AuthStatusResponse, AuthUserGrantRoleRequest,
-    AuthenticateRequest, AuthenticateResponse,
+    AuthenticateRequest, AuthenticateResponse, RangeResponse,
 };
 use crate::v3::wire::method;
+use crate::v3::{Api, probes};
 
 /// The name of the user and of the role that have every permission.
 pub const ROOT: &str = "root";
@@ -85,8 +85,10 @@ pub async fn revision(api: Api) -> Result<u64> {
     }
 }
 
-/// Logs in as a user that cannot exist, which needs no permission. The reason for the refusal shows whether auth is enabled.
-/// `AuthStatus` would pass through Raft's log, and crash the members of a cluster that are still on etcd 3.4.
+/// Logs in, which needs no permission, and shows whether auth is enabled. `AuthStatus` would pass through Raft's log, and
+/// crash the members of a cluster that are still on etcd 3.4.
+///
+/// A failed login looks like an attack in etcd's log. So a client without a password first tries a read without a user.
 struct IsEnabled;
 
 impl Procedure for IsEnabled {
@@ -96,9 +98,23 @@ impl Procedure for IsEnabled {
 
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
-            let request = AuthenticateRequest::default();
+            let mut request = AuthenticateRequest::default();
+            if let Some(user) = attempt.credentials.filter(|user| user.token().is_none()) {
+                request =
+                    AuthenticateRequest { name: user.username().to_owned(), password: user.password().to_owned() };
+            } else if let Err(AttemptError::Refused(refusal)) =
+                attempt.send_with_token::<RangeResponse>(method::RANGE, &probes::probe_read(true), None).await
+                && probes::wants_login(&refusal)
+            {
+                return Ok(Value::Flag(true));
+            }
             match attempt.send_with_token::<AuthenticateResponse>(method::AUTHENTICATE, &request, None).await {
-                Err(AttemptError::Refused(refusal)) => Ok(Value::Flag(!RefusalCode::AuthNotEnabled.is(&refusal))),
+                // A proxy's own refusal shows nothing.
+                Err(AttemptError::Refused(refusal))
+                    if refusal.message.contains("etcdserver: ") || refusal.message.contains("auth: ") =>
+                {
+                    Ok(Value::Flag(!RefusalCode::AuthNotEnabled.is(&refusal)))
+                }
                 response => response.map(|_| Value::Flag(true)),
             }
         })

@@ -69,7 +69,7 @@ pub async fn get(call: KeysCall<'_>, options: &ReadOptions<'_>, batched: Option<
     }
     // grpc-proxy also caches the parts of a batch, which name no cluster.
     if header.cluster_id == 0 {
-        header.cluster_id = call.attempt.api.cluster().identity.id().map_or(0, |id| id.number());
+        header.cluster_id = call.attempt.api.cluster().membership.id().map_or(0, |id| id.number());
     }
     match response.kvs.first() {
         Some(file) => file_response(call, &header, file).await,

@@ -66,15 +66,10 @@ use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::sizer::Sizer;
 use crate::v3::wire::messages::RangeResponse;
 
-/// Runs a keys call on v3. Without `batches`, a get goes alone.
-pub async fn run(
-    api: Api,
-    state: &State,
-    batches: Option<&Arc<Batches>>,
-    operation: Arc<OwnedOperation>,
-) -> Result<Value> {
+/// Runs a keys call on v3.
+pub async fn run(api: Api, state: &State, batches: &Arc<Batches>, operation: Arc<OwnedOperation>) -> Result<Value> {
     let mut procedure = KeysProcedure::new(state, api.config(), operation)?;
-    if let Some(batches) = batches.filter(|_| batched_get::applies(&api, &procedure)) {
+    if batched_get::applies(&api, &procedure) {
         return batched_get::run(batches, &api, procedure).await;
     }
     match *procedure.operation {

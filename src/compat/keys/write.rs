@@ -53,7 +53,6 @@ async fn send(api: &Api, procedure: &mut KeysProcedure<'_>, guard: Guard, is_gua
 
 /// Leaves the pin at a member with a quorum. The response is a `Proof`.
 async fn read_with_quorum(api: &Api, write: &KeysProcedure<'_>) -> Result<Answered<Value>> {
-    let api = api.with_caller(api.caller.preparing_write());
     api.run_at(&api.caller.all_endpoints(), &QuorumRead { write }).await
 }
 

@@ -157,13 +157,12 @@ impl TlsProbe {
     /// Tries a handshake and discards the connection. Returns false if the response is not TLS or the origin is already
     /// recorded.
     pub async fn speaks_tls<E>(&self, origin: &Origin, connect: impl Future<Output = Result<Transport, E>>) -> bool {
-        if !self.0.lock().insert(origin.clone()) {
+        if self.0.lock().contains(origin) {
             return false;
         }
         let speaks = clock::timeout(PROBE_TIMEOUT, responds_with_tls(connect)).await.unwrap_or(false);
-        if speaks {
-            // Forget the origin, so that the next call gets the same advice.
-            self.0.lock().remove(origin);
+        if !speaks {
+            self.0.lock().insert(origin.clone());
         }
         speaks
     }

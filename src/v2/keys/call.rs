@@ -50,7 +50,7 @@ async fn read_and_write(caller: &Caller, refusal: &ReadRefusal, write: &Request)
     let read = keys_request(&caller.config().keys, &Operation::Get { key: ABSENT_KEY, options: &options }, None)?;
     let read = Request { is_uncached: true, ..read };
     // The endpoint that answers is pinned, so the write begins there.
-    let answered = run_at(&caller.preparing_write(), caller.all_endpoints(), &read).await?;
+    let answered = run_at(caller, caller.all_endpoints(), &read).await?;
     if index_of(&answered.response).unwrap_or(0) == 0 {
         *refusal.0.lock() = Some(clock::now());
     }

@@ -11,7 +11,6 @@ use super::schedule::CheckSchedule;
 use super::silence::{HISTORY_WAIT, Missed, SilenceMonitor, WaitResult};
 use super::state::WatchState;
 use crate::cluster::caller::Caller;
-use crate::cluster::config::Protocol;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::reconnector;
 use crate::cluster::reconnector::Reconnector;
@@ -116,25 +115,20 @@ impl HttpWatch {
         }
     }
 
-    /// Follows the key until an error occurs. Returns None once the client uses v3.
+    /// Follows the key until it is dropped.
     ///
     /// A task is as large as its largest state, and a watch is idle most of the time, so all rare steps are boxed.
-    pub async fn run_until_error(&mut self) -> Option<Error> {
-        while self.caller.cluster.protocol.get() != Protocol::V3 {
+    pub async fn run(&mut self) {
+        loop {
             match self.follow_once().await {
-                Ok(true) => continue,
-                Ok(false) => {}
-                Err(error) => return Some(error),
+                Ok(true) => {}
+                Ok(false) => clock::sleep(self.reconnector.pauses.next_pause()).await,
+                Err(error) => {
+                    if report(&self.events, &mut self.reconnector.pauses, error).await {
+                        self.reconnector.forget_failures();
+                    }
+                }
             }
-            clock::sleep(self.reconnector.pauses.next_pause()).await;
-        }
-        None
-    }
-
-    /// Reports an error to the reader, and waits until the watch may continue.
-    pub async fn report(&mut self, error: Error) {
-        if report(&self.events, &mut self.reconnector.pauses, error).await {
-            self.reconnector.forget_failures();
         }
     }
 
@@ -175,9 +169,6 @@ impl HttpWatch {
                 }
             }
         };
-        if self.caller.cluster.protocol.on_v2_answer() != Protocol::V2 {
-            return Ok(true);
-        }
         let head = body.take_head();
         let mut watch = OpenWatch { mode, body, target, head, endpoint };
         let (head, endpoint) = (&watch.head, &watch.endpoint);

@@ -12,6 +12,7 @@ use super::silence::{Missed, SilenceMonitor};
 use crate::cluster::attempt::{Attempt, Failed};
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::member_check::Check;
+use crate::cluster::membership::state::Need;
 use crate::cluster::watch::Events;
 use crate::cluster::watch::inbox::Contents;
 use crate::cluster::watch::start::Start;
@@ -56,6 +57,8 @@ pub struct WatchAttempt<'a> {
 
 impl Attempt for WatchAttempt<'_> {
     type Response = OpenResult;
+
+    const NEED: Need = Need::Protocol;
 
     /// There is no header timeout, as in Go: a proxy may buffer the head until the first event. The monitor checks the
     /// member instead.

@@ -4,7 +4,7 @@ use bytes::Bytes;
 
 use crate::cluster::attempt::Failed;
 use crate::cluster::policy::Policy;
-use crate::common::error::{Error, Finding, Result};
+use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::types::kv::range::Namespace;
 use crate::types::kv::response::KvResponse;
@@ -59,7 +59,7 @@ pub fn would_fail_alone(error: &Error) -> bool {
     match error.status() {
         Status::Cluster => error.list().iter().all(would_fail_alone),
         Status::Connect | Status::Dns | Status::Tls | Status::Io | Status::Timeout | Status::NoLeader => true,
-        status => status.is_interruption() || error.finding() == Some(Finding::ReadFromStrayMember),
+        status => status.is_interruption(),
     }
 }
 

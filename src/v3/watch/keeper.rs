@@ -355,7 +355,7 @@ impl StreamAttempt<'_> {
         stream.send(&requests::probe(FIRST_ID, self.key.clone())).map_err(|error| broken(&stream, error))?;
         let (mut next, mut has_second_probe) = (None, false);
         // kine tells no cluster id.
-        if self.api.cluster().identity.id().is_none() {
+        if self.api.cluster().membership.id().is_none() {
             next = clock::timeout(WAIT_FOR_CHOSEN_ID + stream.channel().round_trip(), stream.next()).await.ok();
             has_second_probe = next.is_none() && stream.send(&requests::probe(0, self.key.clone())).is_ok();
         }

@@ -20,12 +20,13 @@ static void check_refused(etcd_status expected, int32_t http_status, const char 
     error = NULL;
 }
 
-static etcd_client *client_as(const char *user, const char *password)
+static etcd_client *client_as(const char *user, const char *password, etcd_protocol protocol)
 {
     etcd_config *config = etcd_config_new();
     etcd_client *client = NULL;
     if (etcd_config_add_endpoint(config, getenv("ETCD_ENDPOINTS")) != ETCD_OK) bail_out("ETCD_ENDPOINTS is refused");
-    if (etcd_config_set_credentials(config, user, password) != ETCD_OK) bail_out("credentials are refused");
+    if (user != NULL && etcd_config_set_credentials(config, user, password) != ETCD_OK) bail_out("credentials are refused");
+    if (etcd_config_set_protocol(config, protocol) != ETCD_OK) bail_out("the protocol is refused");
     if (etcd_config_set_request_timeout_ms(config, PATIENCE_MS) != ETCD_OK) bail_out("a request timeout is refused");
     if (etcd_client_new(config, &client, NULL) != ETCD_OK) bail_out("no client");
     etcd_config_free(config);
@@ -123,10 +124,11 @@ static void test_users_and_roles(etcd_client *client)
     etcd_strings_free(prefixes);
 }
 
-static void test_enabled(etcd_client *anybody)
+static void test_enabled(etcd_protocol protocol)
 {
-    etcd_client *root = client_as("root", "toor");
-    etcd_client *user = client_as("c-user", "secret");
+    etcd_client *anybody = client_as(NULL, NULL, protocol);
+    etcd_client *root = client_as("root", "toor", ETCD_PROTOCOL_AUTO);
+    etcd_client *user = client_as("c-user", "secret", ETCD_PROTOCOL_AUTO);
     bool enabled = false;
 
     REFUSED(ETCD_ERR_AUTH, 409, "etcd_auth_user_add", etcd_auth_enable(anybody, NULL, &error));
@@ -146,12 +148,13 @@ static void test_enabled(etcd_client *anybody)
     CHECK(!enabled, "auth is disabled");
     etcd_client_free(user);
     etcd_client_free(root);
+    etcd_client_free(anybody);
 }
 
 /* Also what an earlier run that was cut off has left behind. */
 static void clean_up(etcd_client *client)
 {
-    etcd_client *root = client_as("root", "toor");
+    etcd_client *root = client_as("root", "toor", ETCD_PROTOCOL_AUTO);
     (void)etcd_auth_disable(root, NULL, NULL);
     (void)etcd_auth_user_remove(client, NULL, "root", NULL);
     (void)etcd_auth_user_remove(client, NULL, "c-user", NULL);
@@ -167,7 +170,7 @@ int main(void)
     clean_up(client);
     test_members(client);
     test_users_and_roles(client);
-    test_enabled(client);
+    test_enabled(etcd_client_protocol(client));
     FINE(etcd_auth_user_revoke(client, NULL, "c-user", roles, &error));
     FINE(etcd_auth_user_remove(client, NULL, "c-user", &error));
     FINE(etcd_auth_user_remove(client, NULL, "root", &error));

@@ -137,7 +137,7 @@ fn certificates_are_judged_as_by_go_and_a_refusal_has_its_cause() {
     assert!(served.iter().map(|set| set.name.as_str()).eq(SETS.iter().map(|(name, _)| *name)), "the lists differ");
     let mut wrong = Vec::new();
     for (set, (name, expected)) in served.iter().zip(SETS) {
-        let config = Config::new(&[]).endpoints(std::slice::from_ref(&set.endpoint)).server_name(&set.host);
+        let config = Config::over_v2(&[]).endpoints(std::slice::from_ref(&set.endpoint)).server_name(&set.host);
         let ours = config.ca_pem(&set.trusted).build().get("/a").map(drop);
         let is_right = match (*expected, set.refusal.is_empty(), &ours) {
             (Accepted, true, Ok(())) | (OnlyWeAccept, false, Ok(())) => true,

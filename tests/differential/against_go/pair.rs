@@ -87,7 +87,7 @@ impl Pair {
         let go = GoClient::start()?;
         let (ours, gos) = (Side::start(flags), Side::start(flags));
         // A value of 10 MiB takes seconds on a busy machine.
-        let client = Config::new(&[ours.proxy.endpoint()]).patient().build();
+        let client = Config::over_v2(&[ours.proxy.endpoint()]).patient().build();
         let pair = Pair { ours, gos, client, go, counts: Counts::default() };
         pair.assert_same_stores("at the start");
         Some(pair)
@@ -113,7 +113,7 @@ impl Pair {
     /// asks for what comes after the last event may reach the wire or not.
     pub(crate) fn compare_watches(&mut self, watch: &Operation) -> Answer {
         let proxy = Relay::to(self.ours.etcd.endpoint());
-        let ours = watch.run(&Client::of(&proxy.endpoint()));
+        let ours = watch.run(&Client::over_v2(&proxy.endpoint()));
         let go = self.go.ask(&[self.gos.proxy.endpoint()], watch);
         let expected = self.counts.our_wires(watch, self.gos.wires());
         // How often a stream is opened is a matter of time: only one request per event can be compared.

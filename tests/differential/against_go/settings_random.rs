@@ -42,7 +42,7 @@ fn random_settings_make_the_same_requests() {
         let prefix = Some(pick(&PREFIXES)).filter(|_| operation.key() != "");
         let settings = Settings { prefix, username: pick(&NAMES), login: pick(&PASSWORDS) };
         let shown = format!("seed {seed}, endpoint {path}, {settings:?}, {operation:?}");
-        let mut config = Config::new(&[our_server.endpoint() + &path]);
+        let mut config = Config::over_v2(&[our_server.endpoint() + &path]);
         if !settings.username.is_empty() {
             config = config.credentials(&settings.username, &settings.login);
         }

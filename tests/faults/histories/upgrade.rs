@@ -6,7 +6,7 @@ use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure, Get, Response, Watch};
 use etcd_test_support::etcd_program::skips_without;
-use etcd_test_support::relay::{Fault, HTTP2_PREFACE, Mode};
+use etcd_test_support::relay::{Fault, Mode};
 use etcd_test_support::{Api, EtcdCluster, EtcdServer, Relay, wait_until};
 
 use crate::faults::Progress;
@@ -138,7 +138,7 @@ fn a_member_on_3_6_is_spared_the_v2_of_those_that_still_serve_it() {
             assert_eq!(call(&client).expect("a call over v3").value(), "v");
             assert_eq!(client.protocol(), ETCD_PROTOCOL_V3);
         }
-        for call in &calls[..2] {
+        for call in calls {
             let told = Client::starting_at_first(|| Config::new(&endpoints).protocol(ETCD_PROTOCOL_V2), first);
             let failure = call(&told).expect_err("no v2");
             assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API_NOT_SERVED, ETCD_NOT_APPLIED), "{failure:?}");
@@ -147,16 +147,14 @@ fn a_member_on_3_6_is_spared_the_v2_of_those_that_still_serve_it() {
         // Before the get, these check the member's quorum.
         let careful = || Config::new(&endpoints).quorum_reads(false).refuse_isolated(true);
         assert_eq!(Client::starting_at_first(careful, first).get("/k").expect("a get over v3").value(), "v");
-        let told = Client::starting_at_first(|| careful().protocol(ETCD_PROTOCOL_V2), first);
-        assert_eq!(told.get("/k").expect_err("the v2 store is empty").api_code, 100);
 
         let asked_by_url = Client::of_all(&endpoints);
         for member in [first].into_iter().chain(&endpoints) {
             assert_eq!(asked_by_url.health(Some(member)), Ok(true));
         }
         assert_eq!(Client::starting_at_first(|| Config::new(&endpoints), first).health(None), Ok(true));
-        let failure = told.health(Some(&endpoints[0])).expect_err("it keeps to v2");
-        assert!(failure.message.contains("would crash"), "{failure:?}");
+        let told = Client::starting_at_first(|| careful().protocol(ETCD_PROTOCOL_V2), first);
+        assert_eq!(told.health(Some(&endpoints[0])), Ok(true));
         assert_eq!(told.health(Some(&endpoints[2])), Ok(true));
     }
     wait_for_quorum(&cluster[2]);
@@ -168,9 +166,8 @@ fn start_frozen_server() -> EtcdServer {
     server
 }
 
-/// A stray member and a frozen one keep the vote open for 1.5 s, and a call waits for at most half of its time.
 #[test]
-fn a_member_on_3_6_is_also_spared_by_a_call_that_cannot_wait_for_the_end_of_the_vote() {
+fn a_member_on_3_6_is_also_spared_beside_a_stray_member_and_a_frozen_one() {
     if skips_without(&VERSIONS[..2]) {
         return;
     }
@@ -178,25 +175,25 @@ fn a_member_on_3_6_is_also_spared_by_a_call_that_cannot_wait_for_the_end_of_the_
     let stray = EtcdServer::start();
     let frozen = start_frozen_server();
     let endpoints = [cluster[0].endpoint(), cluster[2].endpoint(), stray.endpoint(), frozen.endpoint()];
-    let hurried = || Config::new(&endpoints).request_timeout_ms(2000);
-    let keeping_to_v2 = || Client::starting_at_first(|| hurried().protocol(ETCD_PROTOCOL_V2), &endpoints[0]);
+    let config = || Config::new(&endpoints).patient();
+    let keeping_to_v2 = || Client::starting_at_first(|| config().protocol(ETCD_PROTOCOL_V2), &endpoints[0]);
 
     let quorum = Get { quorum: true, ..Get::default() };
     let failures = [
         keeping_to_v2().set("/k", "v").expect_err("no write over v2"),
         keeping_to_v2().get_with(None, "/k", &quorum).expect_err("no quorum read over v2"),
-        keeping_to_v2().health(Some(&endpoints[0])).expect_err("no /health"),
     ];
     for failure in failures {
         assert!(failure.message.contains("would crash"), "{failure:?}");
     }
-    let undecided = Client::starting_at_first(hurried, &endpoints[0]);
-    undecided.set("/k", "v").expect_err("the stray member serves v2, and the frozen one may belong to it");
-    assert_eq!(undecided.protocol(), ETCD_PROTOCOL_AUTO);
+    assert_eq!(keeping_to_v2().health(Some(&endpoints[0])), Ok(true));
+    let choosing = Client::starting_at_first(config, &endpoints[2]);
+    choosing.set("/k", "v").expect("a set in the only cluster of several members");
+    assert_eq!(cluster[0].oracle().over(Api::V3).value("/k").as_deref(), Some("v"));
     wait_for_quorum(&cluster[2]);
 }
 
-/// The frozen member keeps the vote open, and then gives its cluster the majority.
+/// The frozen member gives its cluster the majority when it wakes.
 #[test]
 fn a_member_on_3_6_in_another_cluster_does_not_turn_a_client_to_v3() {
     if skips_without(&VERSIONS[..2]) {
@@ -225,7 +222,7 @@ fn start_cluster_with_v2_at_one_member() -> EtcdCluster {
 }
 
 #[test]
-fn beside_a_stray_member_an_endpoint_that_has_served_v2_rules_out_v3_until_it_refuses_v2() {
+fn a_stray_member_on_3_6_does_not_turn_a_client_from_the_only_member_with_v2() {
     if skips_without(&VERSIONS[..2]) {
         return;
     }
@@ -239,47 +236,17 @@ fn beside_a_stray_member_an_endpoint_that_has_served_v2_rules_out_v3_until_it_re
     cluster[2].kill();
     let failure = client.set("/k", "v").expect_err("the keys are in the v2 store");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API_NOT_SERVED, ETCD_NOT_APPLIED), "{failure:?}");
-    assert!(failure.message.contains(&format!("{} has answered over v2", endpoints[0])), "{failure:?}");
-
-    cluster[2].start_again();
-    wait_for_quorum(&cluster[2]);
-    client.set("/k", "v").expect("no member serves v2");
-    assert_eq!(client.protocol(), ETCD_PROTOCOL_V3);
+    assert_eq!(client.protocol(), ETCD_PROTOCOL_V2);
 }
 
 #[test]
-fn in_a_tie_an_endpoint_that_has_served_v2_rules_out_v3_only_until_it_loses_v2() {
-    if skips_without(&VERSIONS[..2]) {
-        return;
-    }
-    let own = EtcdServer::builder().version("3.6").start();
-    let other = EtcdServer::builder().version("3.5").enable_v2(false).start();
-    other.start_again_with(&["--enable-v2=true"]);
-    wait_for_quorum(&other);
-    let relay = Relay::to(other.endpoint());
-    relay.block();
-    let endpoints = [own.endpoint(), relay.endpoint()];
-    let client = Client::starting_at_first(|| Config::new(&endpoints), &endpoints[0]);
-    client.kv().put("k", "v").expect("a put at the only server in reach");
-    relay.route_to(other.endpoint());
-    let failure = client.set("/k", "v").expect_err("a tie");
-    assert!(failure.message.contains("serves v2, and the endpoints belong to different clusters"), "{failure:?}");
-
-    other.start_again();
-    wait_for_quorum(&other);
-    client.set("/k", "v").expect("no server serves v2");
-    assert_eq!(client.protocol(), ETCD_PROTOCOL_V3);
-}
-
-#[test]
-fn a_member_that_has_served_v2_and_is_gone_does_not_keep_a_client_from_v3() {
+fn a_member_that_is_down_does_not_keep_a_new_client_from_v3() {
     if skips_without(&VERSIONS[..2]) {
         return;
     }
     let cluster = start_cluster_with_v2_at_one_member();
     let endpoints = cluster.endpoints();
     let client = Client::starting_at_first(|| Config::new(&endpoints), &endpoints[2]);
-    assert_eq!(client.health(None), Ok(true));
     cluster[2].kill();
     wait_for_quorum(&cluster[0]);
     client.set("/k", "v").expect("no member serves v2");
@@ -299,9 +266,9 @@ fn a_stray_member_does_not_hide_the_v2_store_of_an_endpoint_that_has_failed_once
     let endpoints = [stray.endpoint(), relay.endpoint()];
     let client = Client::starting_at_first(|| Config::new(&endpoints).cluster_id(id), &endpoints[0]);
     relay.break_next("GET /v2/members", Fault::CutResponse(0));
-    let failure = client.create("/leader", "two").expect_err("there is a leader");
-    assert!(failure.message.contains("has answered over v2"), "{failure:?}");
-    assert_eq!(client.protocol(), ETCD_PROTOCOL_AUTO);
+    client.create("/leader", "two").expect_err("there is a leader");
+    assert_ne!(client.protocol(), ETCD_PROTOCOL_V3);
+    assert_eq!(client.create("/leader", "two").expect_err("there is a leader").api_code, ETCD_API_NODE_EXIST);
 }
 
 #[test]
@@ -324,44 +291,32 @@ fn a_stray_member_on_3_6_does_not_hide_the_v2_store_of_a_member_that_is_no_endpo
     }
 }
 
-/// The client follows the stray member, because the cluster is down at its first call. Its endpoints are the stray member
-/// and two of the cluster.
-fn client_of_stray_member(cluster: &EtcdCluster, members: [usize; 2], stray: &EtcdServer) -> Client {
-    for member in cluster.members() {
-        member.kill();
-    }
-    let endpoints = [stray.endpoint(), cluster[members[0]].endpoint(), cluster[members[1]].endpoint()];
-    let client = Client::starting_at_first(|| Config::new(&endpoints).protocol(ETCD_PROTOCOL_V2), &endpoints[0]);
-    client.set("/k", "v").expect("a set at the stray member");
-    for member in &cluster.members()[..2] {
-        member.start_again_with(&["--enable-v2=true"]);
-    }
-    cluster[2].start_again();
-    for member in cluster.members() {
-        wait_for_quorum(member);
-    }
-    client
-}
-
 #[test]
-fn a_member_on_3_6_is_also_spared_by_the_review_that_finds_its_cluster() {
+fn a_client_that_has_heard_only_a_stray_member_spares_the_member_on_3_6_when_that_returns() {
     if skips_without(&VERSIONS[..2]) {
         return;
     }
     let cluster = start_cluster_with_v2_beside_3_6();
     let stray = EtcdServer::start();
-    let client = client_of_stray_member(&cluster, [0, 2], &stray);
-    wait_until("the client has left the stray member", || client.get("/k").is_err());
-    wait_for_quorum(&cluster[2]);
+    let relays = [Relay::to(cluster[0].endpoint()), Relay::to(cluster[2].endpoint())];
+    for relay in &relays {
+        relay.block();
+    }
+    let endpoints = [stray.endpoint(), relays[0].endpoint(), relays[1].endpoint()];
+    let client = Client::starting_at_first(|| Config::new(&endpoints).protocol(ETCD_PROTOCOL_V2), &endpoints[0]);
+    assert_eq!(client.set("/k", "v").expect_err("no cluster").outcome, ETCD_NOT_APPLIED);
 
-    // This one never hears from the member on 3.6, so nothing could guard its own quorum reads or writes.
-    let client = client_of_stray_member(&cluster, [0, 1], &stray);
-    wait_until("the client has left the stray member", || client.get_locally("/k", &Get::default()).is_err());
+    relays[1].route_to(cluster[2].endpoint());
+    relays[0].route_to(cluster[0].endpoint());
+    wait_until("the client knows the member", || {
+        client.set("/k", "v").expect_err("no write over v2").message.contains("would crash")
+    });
+    assert_eq!(stray.oracle().over(Api::V2).value("/k"), None);
     wait_for_quorum(&cluster[2]);
 }
 
 #[test]
-fn a_client_leaves_a_stray_member_although_a_proxy_gives_grpc_no_answer() {
+fn a_client_finds_its_cluster_beside_a_stray_member_although_a_proxy_gives_grpc_no_answer() {
     let cluster = EtcdCluster::start(3);
     let stray = EtcdServer::start();
     let proxies = [Relay::to(cluster[0].endpoint()), Relay::to(cluster[1].endpoint())];
@@ -371,64 +326,13 @@ fn a_client_leaves_a_stray_member_although_a_proxy_gives_grpc_no_answer() {
     }
     let endpoints = [stray.endpoint(), proxies[0].endpoint(), proxies[1].endpoint()];
     let client = Client::starting_at_first(|| Config::new(&endpoints).protocol(ETCD_PROTOCOL_V2), &endpoints[0]);
-    client.set("/k", "v").expect("a set at the stray member");
+    assert_eq!(client.set("/k", "v").expect_err("no cluster").outcome, ETCD_NOT_APPLIED);
 
     proxies[0].route_to(cluster[0].endpoint());
     proxies[1].route_to(cluster[1].endpoint());
-    wait_until("the client has left the stray member", || {
-        client.get("/k").is_err_and(|failure| failure.api_code == 100)
-    });
-}
-
-#[test]
-fn a_member_on_3_6_is_also_spared_by_a_review_that_meets_one_silent_grpc_connection() {
-    if skips_without(&VERSIONS[..2]) {
-        return;
-    }
-    let cluster = start_cluster_with_v2_beside_3_6();
-    let stray = EtcdServer::start();
-    let relay = Relay::to(cluster[0].endpoint());
-    relay.block();
-    let endpoints = [stray.endpoint(), relay.endpoint()];
-    let client = Client::starting_at_first(|| Config::new(&endpoints).protocol(ETCD_PROTOCOL_V2), &endpoints[0]);
-    client.set("/k", "v").expect("a set at the stray member");
-
-    relay.break_next(HTTP2_PREFACE, Fault::HoldConnection);
-    relay.route_to(cluster[0].endpoint());
-    let count = |text: &str| String::from_utf8_lossy(&relay.sent()).matches(text).count();
-    wait_until("a second review has begun", || client.get("/k").is_ok() && count(HTTP2_PREFACE) >= 2);
-    assert_eq!(count("GET /health"), 0);
-    wait_for_quorum(&cluster[2]);
-}
-
-#[test]
-fn a_member_on_3_6_is_also_spared_by_the_write_that_finds_its_cluster() {
-    if skips_without(&VERSIONS[..2]) {
-        return;
-    }
-    let cluster = start_cluster_with_v2_beside_3_6();
-    let stray = EtcdServer::start();
-    let client = client_of_stray_member(&cluster, [0, 2], &stray);
-    stray.kill();
-    client.set("/k", "v").expect_err("no write over v2");
-    wait_for_quorum(&cluster[2]);
-}
-
-/// The frozen member keeps the vote open, so the client still has the id of its first response.
-#[test]
-fn a_member_on_3_6_is_also_spared_by_a_client_that_has_yet_to_leave_a_stray_member() {
-    if skips_without(&VERSIONS[..2]) {
-        return;
-    }
-    let cluster = start_cluster_with_v2_beside_3_6();
-    let stray = EtcdServer::start();
-    let frozen = start_frozen_server();
-    let endpoints = [stray.endpoint(), cluster[0].endpoint(), cluster[2].endpoint(), frozen.endpoint()];
-    let hurried = || Config::new(&endpoints).request_timeout_ms(1000).protocol(ETCD_PROTOCOL_V2);
-    let client = Client::starting_at_first(hurried, &endpoints[0]);
-    client.get("/k").expect_err("no such key");
-    client.health(Some(&endpoints[1])).expect_err("no /health");
-    wait_for_quorum(&cluster[2]);
+    wait_until("a set succeeds", || client.set("/k", "v").is_ok());
+    assert_eq!(cluster[0].oracle().over(Api::V2).value("/k").as_deref(), Some("v"));
+    assert_eq!(stray.oracle().over(Api::V2).value("/k"), None);
 }
 
 #[test]

@@ -24,7 +24,7 @@ impl Named {
         let (files, plain) = (TlsFiles::new(), format!("http://127.0.0.1:{}", free_port()));
         let etcd = EtcdServer::builder().plain().client_cert_auth(&files).also_listening(&plain).start();
         let root =
-            Config::new(&[]).endpoints(std::slice::from_ref(&plain)).credentials("root", "123").patient().build();
+            Config::over_v2(&[]).endpoints(std::slice::from_ref(&plain)).credentials("root", "123").patient().build();
         let auth = root.auth();
         auth.role_add("testrole").expect("added");
         auth.role_grant("testrole", &["/foo"], ETCD_READ_WRITE).expect("granted");
@@ -39,7 +39,8 @@ impl Named {
     /// A client with a certificate in that name, and no other credentials.
     fn client(&self, common_name: &str) -> Client {
         let identity = self.files.authority().client(common_name);
-        let config = Config::new(&[]).endpoints(std::slice::from_ref(&self.encrypted)).ca_file(&self.files.ca_path());
+        let config =
+            Config::over_v2(&[]).endpoints(std::slice::from_ref(&self.encrypted)).ca_file(&self.files.ca_path());
         config.client_cert_pem(&identity.certificate, &identity.key).build()
     }
 }
@@ -53,7 +54,7 @@ fn ctl_v2_auth_with_common_name() {
 #[test]
 fn user_from_client_certificate() {
     let named = Named::with_user("user");
-    let without_tls = Config::new(&[]).endpoints(std::slice::from_ref(&named.plain)).build();
+    let without_tls = Config::over_v2(&[]).endpoints(std::slice::from_ref(&named.plain)).build();
     refusal(without_tls.set("/foo", "bar"), ETCD_API_UNAUTHORIZED);
     let user = named.client("user");
     user.set("/foo", "bar").expect("the user of that name");

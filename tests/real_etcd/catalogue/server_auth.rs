@@ -19,7 +19,7 @@ fn after_a_look<T>(reply: Reply, call: impl FnOnce(&Client) -> T) -> T {
         "GET" => Reply::json(404, NOBODY),
         _ => reply.clone(),
     });
-    call(&Client::of(&server.endpoint()))
+    call(&Client::over_v2(&server.endpoint()))
 }
 
 #[test]
@@ -69,7 +69,7 @@ fn auth_flow() {
         _ => Reply::json(401, INSUFFICIENT),
     });
     let disable =
-        |password: &str| Config::new(&[server.endpoint()]).credentials("root", password).build().auth().disable();
+        |password: &str| Config::over_v2(&[server.endpoint()]).credentials("root", password).build().auth().disable();
     disable("good").expect("disabled");
     let failure = disable("bad").expect_err("refused");
     assert_eq!((failure.status, failure.http_status), (ETCD_ERR_AUTH, 401));
@@ -78,7 +78,7 @@ fn auth_flow() {
 #[test]
 fn get_user_granted_with_nonexisting_role() {
     let etcd = EtcdServer::start();
-    let client = Config::new(&[etcd.endpoint()]).patient().build();
+    let client = Config::over_v2(&[etcd.endpoint()]).patient().build();
     let auth = client.auth();
     auth.user_add("root", "good").expect("added");
     auth.role_add("foo").expect("added");
@@ -101,8 +101,8 @@ struct Guarded {
 impl Guarded {
     fn start() -> Guarded {
         let etcd = EtcdServer::start();
-        Config::new(&[etcd.endpoint()]).patient().build().auth().user_add("root", "good").expect("added");
-        let root = Config::new(&[etcd.endpoint()]).credentials("root", "good").patient().build();
+        Config::over_v2(&[etcd.endpoint()]).patient().build().auth().user_add("root", "good").expect("added");
+        let root = Config::over_v2(&[etcd.endpoint()]).credentials("root", "good").patient().build();
         for key in ["/foo", "/bar"] {
             root.set(key, "").expect("set");
         }
@@ -125,11 +125,11 @@ impl Guarded {
     }
 
     fn anybody(&self) -> Client {
-        Client::of(&self.etcd.endpoint())
+        Client::over_v2(&self.etcd.endpoint())
     }
 
     fn client(&self, user: &str, password: &str) -> Client {
-        Config::new(&[self.etcd.endpoint()]).credentials(user, password).patient().build()
+        Config::over_v2(&[self.etcd.endpoint()]).credentials(user, password).patient().build()
     }
 }
 
@@ -204,7 +204,7 @@ fn user_from_basic_auth() {
 #[test]
 fn v2_curl_issue5182() {
     let etcd = EtcdServer::start();
-    let anybody = Config::new(&[etcd.endpoint()]).patient().build();
+    let anybody = Config::over_v2(&[etcd.endpoint()]).patient().build();
     anybody.set("/foo", "bar").expect("set");
     let auth = anybody.auth();
     auth.user_add("foo", "pass").expect("added");
@@ -216,7 +216,7 @@ fn v2_curl_issue5182() {
     auth.user_add("root", "a").expect("added");
     auth.enable().expect("enabled");
     let get = |user: &str, password: &str| {
-        Config::new(&[etcd.endpoint()]).credentials(user, password).patient().build().get("/foo/")
+        Config::over_v2(&[etcd.endpoint()]).credentials(user, password).patient().build().get("/foo/")
     };
     assert_eq!(get("root", "a").expect("root may").value(), "bar");
     assert_eq!(get("foo", "pass").expect("the user may").value(), "bar");

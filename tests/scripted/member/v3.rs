@@ -36,6 +36,8 @@ const UNAVAILABLE: u32 = 14;
 
 pub(crate) fn script(mut does: impl FnMut(Asked) -> Does) -> impl FnMut(&GrpcCall) -> GrpcReply {
     move |call| match asked(call) {
+        // As over v2, a script for several members need not know who was asked first.
+        Some(_) if asks_for_cluster_id(call) => watches::reply(Does::Answers, call),
         Some(asked) if is_on_a_watch_stream(call) => watches::reply(does(asked), call),
         Some(asked) => reply(does(asked), call),
         // A watch that ends, or a question how far the store is, of which a watch needs no answer.
@@ -65,7 +67,8 @@ pub(crate) fn asked(call: &GrpcCall) -> Option<Asked> {
             (!request.success.iter().all(is_read)).then_some(Asked::Write)
         }
         PUT | MEMBER_ADD => Some(Asked::Write),
-        MEMBER_LIST => Some(Asked::Members),
+        // The survey has no deadline.
+        MEMBER_LIST => call.header("grpc-timeout").map(|_| Asked::Members),
         watches::METHOD => watches::asked(call),
         _ => None,
     }

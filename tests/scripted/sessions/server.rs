@@ -48,6 +48,7 @@ pub(super) fn answer(call: &GrpcCall) -> GrpcReply {
             let LeaseGrantRequest { id, ttl } = Message::decode(call.message()).expect("a request");
             GrpcReply::message(&LeaseGrantResponse { header, id, ttl, error: String::new() }.encode_to_vec())
         }
+        "Watch" if crate::member::v3::asks_for_cluster_id(call) => GrpcReply::message(b""),
         END | "Watch" => GrpcReply::silence(),
         _ => GrpcReply::message(&LeaseRevokeResponse { header }.encode_to_vec()),
     }

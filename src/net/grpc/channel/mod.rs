@@ -33,6 +33,7 @@ use crate::net::socket::{MAX_UNCHECKED_IDLE, Socket};
 use crate::net::transport::ByteCounts;
 use crate::rt;
 use crate::rt::clock;
+use crate::types::maintenance::Release;
 
 /// The flow-control window of a response beside other calls: their responses wait for no more of it than this.
 pub const SHARED_WINDOW: u32 = 256 << 10;
@@ -84,8 +85,9 @@ pub struct Channel {
     authority: Authority,
     /// The cluster that the server has been checked against.
     pub cluster: SharedClusterId,
-    /// Lets the first writes of a client share one question for that.
-    pub asking_for_cluster: tokio::sync::Mutex<()>,
+    /// What the server has said of its release, which it cannot change without closing the connection. None if it does not
+    /// tell. A proxy's connection does outlive an upgrade.
+    pub release: Mutex<Option<Option<Release>>>,
     /// None if the endpoint is no host name.
     pub route: Option<Route>,
     pub opened_at: Instant,
@@ -189,7 +191,7 @@ impl Channel {
             sender,
             authority,
             cluster: SharedClusterId::default(),
-            asking_for_cluster: Default::default(),
+            release: Mutex::default(),
             route,
             opened_at,
         }))

@@ -75,12 +75,12 @@ fn a_client_stays_with_its_cluster_through_a_short_outage() {
 }
 
 #[test]
-fn a_client_returns_to_its_cluster_after_a_long_outage() {
+fn a_client_stays_with_its_cluster_through_a_long_outage() {
     let scene = Scene::new();
     scene.lose_the_good_members_for(Duration::from_secs(8));
     scene.python.run(
         "
-        wait_until(lambda: reads.results[-1] == own_id)
+        equal(set(reads.results), {own_id})
         raises(Locked, client.try_lock, 'job')
         ",
     );

@@ -26,6 +26,11 @@ impl Config {
         Config::with_proxy_from_environment(endpoints).proxy(None)
     }
 
+    /// For a scripted server, which then gets no question about its protocol.
+    pub fn over_v2(endpoints: &[String]) -> Config {
+        Config::new(endpoints).protocol(ETCD_PROTOCOL_V2)
+    }
+
     pub fn with_proxy_from_environment(endpoints: &[String]) -> Config {
         let mut config = Config(etcd_config_new()).endpoints(endpoints);
         if let Ok(carrier) = std::env::var("ETCD_TEST_V2_TRANSPORT") {
@@ -305,6 +310,11 @@ type Out = (*mut *mut etcd_response, *mut *mut etcd_error);
 impl Client {
     pub fn of(endpoint: &str) -> Client {
         Config::new(&[endpoint.to_owned()]).build()
+    }
+
+    /// See `Config::over_v2`.
+    pub fn over_v2(endpoint: &str) -> Client {
+        Config::over_v2(&[endpoint.to_owned()]).build()
     }
 
     pub fn of_all(endpoints: &[String]) -> Client {

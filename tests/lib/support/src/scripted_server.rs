@@ -108,8 +108,8 @@ impl ScriptedServer {
         Self { address, record, acceptor: Some(acceptor) }
     }
 
-    /// Lets the script answer the client's questions for the cluster id, and records them. Otherwise the server answers
-    /// them by itself, with no id, so that a script for several endpoints need not know who has voted first.
+    /// Lets the script answer the client's questions for the cluster id and the release, and records them. Otherwise the
+    /// server answers them by itself, as a member on 3.4, so that a script for several endpoints need not know who was asked first.
     #[must_use]
     pub fn hearing_id_queries(self) -> Self {
         self.record.hear_id_queries();

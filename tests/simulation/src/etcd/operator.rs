@@ -136,7 +136,7 @@ impl Etcd {
 
     /// A killed member loses its data, and is configured as a cluster of one.
     pub fn make_stray(&self, member: usize) {
-        let cluster = self.cluster().empty_like(self.new_cluster_id(), 1);
+        let cluster = Cluster::new(self.new_cluster_id(), 1, false);
         self.change(|consensus| {
             consensus.clusters.push(Cluster { is_stray: true, leader: member, ..cluster });
             consensus.move_to(member, consensus.clusters.len() - 1);

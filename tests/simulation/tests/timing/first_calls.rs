@@ -2,13 +2,12 @@
 
 use std::time::Duration;
 
-use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_AUTO;
+use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, KvGet};
-use etcd_test_simulation::etcd::Treatment::ServeAfter;
 use etcd_test_simulation::machine::now;
 use etcd_test_simulation::network::{Condition, Host};
-use etcd_test_simulation::world::{Setup, World, simulate, sleep};
+use etcd_test_simulation::world::{Setup, World, simulate};
 
 use crate::fixture::Asked::*;
 use crate::fixture::*;
@@ -50,16 +49,12 @@ fn a_silent_member_holds_it_up_only_briefly() {
 }
 
 #[test]
-fn the_keys_api_passes_a_silent_member_too_but_waits_for_its_word_on_v2() {
-    // A quorum read follows the vote, whose majority makes that word needless.
-    for (quorum_reads, expected) in [(false, ms(250 + 1000)), (true, ms(250))] {
-        on_cluster(move |world| {
-            Outage::Frozen.strike(world, 1);
-            let client = client_with(world, &[1, 2, 0], |config| detecting(config).quorum_reads(quorum_reads));
-            assert_eq!(get(&client, 30_000).expect("a get").value(), "v");
-            assert_eq!(now(), expected);
-        });
-    }
+fn the_keys_api_passes_a_silent_member_too() {
+    on_cluster(|world| {
+        Outage::Frozen.strike(world, 1);
+        assert_eq!(get(&client_with(world, &[1, 2, 0], detecting), 30_000).expect("a get").value(), "v");
+        assert_eq!(now(), ms(250));
+    });
 }
 
 #[test]
@@ -67,7 +62,7 @@ fn a_long_link_is_not_taken_for_silence() {
     on_cluster(|world| {
         let _far = Condition::Delay { host: CLIENT, each_way: ms(200) }.impose();
         get(&client_of(world, &[1, 2, 0]), 30_000).expect("a get");
-        assert_eq!(asked_for(world, Read), [(ms(1000), 1)]);
+        assert_eq!(asked_for(world, Read), [(ms(1400), 1)]);
     });
 }
 
@@ -89,62 +84,63 @@ fn a_stray_member_answers_no_read() {
 }
 
 #[test]
-fn a_write_fails_once_if_the_client_has_read_from_a_stray_member_that_was_alone() {
-    on_cluster(|world| {
-        let client = client_that_met_only_a_stray(world, |client| {
-            assert_eq!(client.kv().get("/k").expect("a get").kvs.len(), 0)
+fn a_stray_member_that_alone_answers_gets_no_call() {
+    for (outage, took) in [(Outage::Down, ms(0)), (Outage::Unreachable, ms(1000)), (Outage::Frozen, ms(1000))] {
+        for protocol in [ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V3] {
+            on_cluster(move |world| {
+                make_stray(world, 1);
+                [0, 2].into_iter().for_each(|member| outage.strike(world, member));
+                let client = client_with(world, &[1, 2, 0], |config| config.protocol(protocol));
+                let (failure, waited) = timed(|| client.set("/k", "default").expect_err("one of three"));
+                assert_eq!((failure.status, failure.outcome, waited), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED, took));
+                assert!(failure.list.len() == 3 && failure.message.contains("which has one member"), "{failure:?}");
+                client.kv().get("/k").expect_err("a read");
+                client.try_lock(None, "job", "", 3000).expect_err("a lock");
+                assert!(asked(world).iter().all(|(.., asked)| *asked == OverV2), "{:?}", asked(world));
+            });
+        }
+    }
+}
+
+#[test]
+fn a_stray_member_loses_at_any_distance() {
+    for each_way in [75, 200, 600] {
+        on_cluster(move |world| {
+            make_stray(world, 1);
+            let _far =
+                [0, 2].map(|member| Condition::Delay { host: Host::Member(member), each_way: ms(each_way) }.impose());
+            let client = client_with(world, &[1, 2, 0], detecting);
+            let taken = (0..10)
+                .map(|_| client.create("/k", "second").expect_err("it is taken"))
+                .position(|failure| failure.api_code == 105);
+            assert!(taken.is_some_and(|calls| calls == 0 || each_way > 75), "{taken:?} at {each_way}");
+            assert!(asked_for(world, Write).iter().all(|(_, member)| *member != 1));
         });
-        let failure = client.kv().put("/k", "default").expect_err("it may depend on that read");
-        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_INVALID_RESPONSE, ETCD_NOT_APPLIED), "{failure:?}");
-        assert_eq!((asked_for(world, Write), client.get("/k").expect("a get").value()), (vec![], "v"));
-        client.kv().put("/k", "new").expect("a put");
-    });
+    }
 }
 
 #[test]
-fn it_fails_also_if_a_watch_has_found_the_real_cluster_before_it() {
+fn one_real_member_in_reach_is_enough_after_a_second() {
     on_cluster(|world| {
-        let client = client_that_met_only_a_stray(world, |client| drop(client.kv().get("/k").expect("a get")));
-        client.kv().watch("k", &Default::default()).expect("a watcher").ready().expect("ready");
-        sleep(ms(1000));
-        assert_eq!(
-            client.kv().put("/k", "default").expect_err("it may depend on the get").status,
-            ETCD_ERR_INVALID_RESPONSE
-        );
-        client.kv().put("/k", "new").expect("a put");
+        [1, 2].into_iter().for_each(|member| Outage::Unreachable.strike(world, member));
+        client_of(world, &[1, 2, 0]).kv().put("k", "v").expect("a put");
+        assert_eq!(asked_for(world, Write), [(ms(1000), 0)]);
     });
 }
 
 #[test]
-fn it_fails_also_if_it_finds_the_real_cluster_only_by_failing_over() {
+fn the_survey_outlasts_calls_that_are_shorter() {
     on_cluster(|world| {
-        let client = client_that_met_only_a_stray(world, |client| {
-            client.kv().get("/k").expect("a get");
-            client.kv().watch("k", &Default::default()).expect("a watcher").ready().expect("ready");
-        });
-        Outage::Down.strike(world, 1);
-        assert_eq!(
-            client.kv().put("/k", "default").expect_err("it may depend on the get").status,
-            ETCD_ERR_INVALID_RESPONSE
-        );
-        assert_eq!(client.get("/k").expect("a get").value(), "v");
+        let _far = Condition::Delay { host: CLIENT, each_way: ms(50) }.impose();
+        let client = client_with(world, &[0], detecting);
+        let failure = get(&client, 150).expect_err("too short for the survey");
+        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_NOT_APPLIED));
+        assert!((0..4).any(|_| get(&client, 150).is_ok()));
     });
 }
 
 #[test]
-fn it_fails_also_if_it_has_many_keys() {
-    on_cluster(|world| {
-        let client = client_that_met_only_a_stray(world, |client| drop(client.kv().get("/k").expect("a get")));
-        let failure = client
-            .kv()
-            .put_many(&["/k", "/l"], &["default"; 2], &Default::default())
-            .expect_err("it may depend on the get");
-        assert_eq!((failure.status, asked_for(world, Write)), (ETCD_ERR_INVALID_RESPONSE, vec![]));
-    });
-}
-
-#[test]
-fn it_succeeds_if_the_stray_member_has_given_no_keys() {
+fn a_write_finds_the_real_cluster_after_a_stray_member_has_listed_itself() {
     on_cluster(|world| {
         let client =
             client_that_met_only_a_stray(world, |client| drop(client.members_list(None).expect("the members")));
@@ -154,7 +150,7 @@ fn it_succeeds_if_the_stray_member_has_given_no_keys() {
 }
 
 #[test]
-fn it_succeeds_if_the_stray_member_was_only_asked_for_its_protocol() {
+fn it_does_so_also_if_the_protocol_is_open() {
     on_cluster(|world| {
         make_stray(world, 1);
         let client = client_with(world, &[1, 2, 0], detecting);
@@ -163,20 +159,6 @@ fn it_succeeds_if_the_stray_member_was_only_asked_for_its_protocol() {
         cuts.into_iter().for_each(|cut| cut.lift());
         client.kv().put("/k", "new").expect("a put");
         assert_eq!(client_of(world, &[0]).get("/k").expect("a get").value(), "new");
-    });
-}
-
-#[test]
-fn it_succeeds_if_the_endpoints_were_replaced_during_the_read() {
-    on_cluster(|world| {
-        let client = client_that_met_only_a_stray(world, |client| drop(client.kv().get("/k").expect("a get")));
-        treat_at(world, &[1], Read, ServeAfter(ms(100)));
-        let read = client.kv().get_async("/k", &Default::default());
-        sleep(ms(50));
-        client.set_endpoints(&[0, 2].map(|member| world.endpoints[member].clone())).expect("new endpoints");
-        assert_eq!(read.finish_kv().expect("a get").kvs.len(), 0);
-        assert_eq!(client.get("/k").expect("a get").value(), "v");
-        client.kv().put("/k", "new").expect("a put");
     });
 }
 
@@ -191,7 +173,7 @@ fn client_that_met_only_a_stray(world: &World, first_call: fn(&Client)) -> Clien
 }
 
 #[test]
-fn neither_a_distant_member_nor_one_that_waits_for_the_vote_has_failed() {
+fn neither_a_distant_member_nor_a_silent_one_beside_a_majority_has_failed() {
     let troubles: [fn(&World); 2] = [
         |_| _ = Condition::Delay { host: Host::Member(1), each_way: ms(100) }.impose(),
         |world| Outage::Frozen.strike(world, 2),
@@ -199,7 +181,7 @@ fn neither_a_distant_member_nor_one_that_waits_for_the_vote_has_failed() {
     for trouble in troubles {
         on_cluster(move |world| {
             trouble(world);
-            let (client, take_lines) = logging_client_of(world, &[1, 2]);
+            let (client, take_lines) = logging_client_of(world, &[1, 2, 0]);
             get(&client, 800).expect("a get");
             assert_eq!(take_lines(), [""; 0]);
         });
@@ -207,31 +189,30 @@ fn neither_a_distant_member_nor_one_that_waits_for_the_vote_has_failed() {
 }
 
 #[test]
-fn the_vote_costs_a_read_no_round_trip_and_waits_only_for_a_member_that_could_change_it() {
+fn the_survey_costs_one_round_trip_and_waits_only_for_a_member_that_could_change_it() {
     for (members, outage, wait) in
-        [(&[0, 1, 2][..], Outage::Frozen, 0), (&[0, 2], Outage::Down, 0), (&[0, 2], Outage::Frozen, 300)]
+        [(&[0, 1, 2][..], Outage::Frozen, 0), (&[0, 2], Outage::Down, 0), (&[0, 2], Outage::Frozen, 1000)]
     {
         on_cluster(move |world| {
             outage.strike(world, 2);
             let _far = Condition::Delay { host: CLIENT, each_way: ms(5) }.impose();
             get(&client_of(world, members), 30_000).expect("a get");
-            assert_eq!(now(), ms(wait.max(30)), "{members:?}, {outage:?}");
+            assert_eq!(now(), ms(40 + wait), "{members:?}, {outage:?}");
         });
     }
 }
 
 #[test]
-fn the_keys_api_starts_on_v3_in_six_round_trips_and_one_more_each_for_a_write_and_for_several_endpoints() {
+fn the_keys_api_starts_on_v3_in_six_round_trips_and_one_more_for_a_write() {
     let set: fn(&Client) = |client| drop(client.set("/new", "v").expect("a set"));
     let reads: [fn(&Client); 2] = [
         |client| drop(client.get("/k").expect("a get")),
         |client| assert_eq!(client.get("/missing").expect_err("no key").api_code, 100),
     ];
-    let reads = reads.into_iter().flat_map(|read| [(read, &[0][..], 6), (read, &[0, 1, 2], 7)]);
-    for (call, members, round_trips) in reads.chain([(set, &[0][..], 7), (set, &[0, 1, 2], 8)]) {
+    let reads = reads.into_iter().flat_map(|read| [(read, &[0][..], 6), (read, &[0, 1, 2], 6)]);
+    for (call, members, round_trips) in reads.chain([(set, &[0][..], 7), (set, &[0, 1, 2], 7)]) {
         on_cluster(move |world| {
-            // With 50 ms, the answers would come at the very instant at which the vote gives them up.
-            let each_way = ms(49);
+            let each_way = ms(50);
             let _far = Condition::Delay { host: CLIENT, each_way }.impose();
             call(&client_with(world, members, detecting));
             assert!(now() <= 2 * each_way * round_trips, "{:?} with {members:?}", now());

@@ -123,7 +123,7 @@ pub enum Asked {
     WatchFrom(u64),
     /// A watch without events, which opens a stream or tests it.
     WatchProbe,
-    /// The library wants to know which cluster the member belongs to.
+    /// The library wants to know which cluster the member belongs to, or how many members that has.
     ClusterId,
     Grant,
     Renew,
@@ -164,6 +164,7 @@ impl Asked {
                 Some(RequestUnion::CreateRequest(_)) => Asked::WatchProbe,
                 _ => Asked::Other,
             },
+            "MemberList" => Asked::ClusterId,
             "LeaseGrant" => Asked::Grant,
             "LeaseKeepAlive" => Asked::Renew,
             "LeaseRevoke" => Asked::Revoke,

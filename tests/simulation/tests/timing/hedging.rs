@@ -61,8 +61,12 @@ fn a_large_answer_is_asked_for_again_only_if_it_trickles() {
             let value = "v".repeat(300 << 10);
             write(world, &value);
             let _slow = Condition::Rate { host: Host::Member(1), bytes_per_second: kib_per_second << 10 }.impose();
-            assert!(get(&client_of(world, &[1, 2]), 60_000).expect("the large answer").value() == value);
-            assert_eq!(asked_for(world, Read)[1..], others, "{kib_per_second} KiB/s");
+            let client = client_of(world, &[1, 2]);
+            client.kv().delete("absent").expect("the survey");
+            let began = now();
+            assert!(get(&client, 60_000).expect("the large answer").value() == value);
+            let reads: Vec<_> = asked_for(world, Read).into_iter().map(|(at, member)| (at - began, member)).collect();
+            assert_eq!(reads[1..], others, "{kib_per_second} KiB/s");
         });
     }
 }
@@ -82,8 +86,8 @@ fn without_a_deadline_a_read_gives_a_frozen_endpoint_up() {
 // The first call goes to v2. Once a member has said that it has none, the others get a second to contradict it.
 #[test]
 fn members_that_are_down_or_silent_do_not_keep_a_client_from_v3() {
-    for (outage, share, wait) in [(Outage::Down, 0, 0), (Outage::Unreachable, 250, 1000), (Outage::Frozen, 250, 1000)] {
-        for (members, expected) in [([1, 2], ms(share + wait)), ([2, 1], ms(wait))] {
+    for (outage, expected) in [(Outage::Down, ms(0)), (Outage::Unreachable, ms(1000)), (Outage::Frozen, ms(1000))] {
+        for members in [[1, 2], [2, 1]] {
             on_cluster(move |world| {
                 outage.strike(world, 1);
                 let client = client_with(world, &members, |config| config.protocol(ETCD_PROTOCOL_AUTO));

@@ -49,7 +49,8 @@ fn the_deadline_ends_the_wait_with_the_reasons_and_a_call_to_one_member_does_not
         let failure = client.kv().put("a", "1").expect_err("down");
         assert_eq!((failure.status, failure.outcome, now()), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_NOT_APPLIED, ms(5000)));
         assert_eq!(failure.statuses(), [ETCD_ERR_CONNECT; 2]);
-        assert!((20.0..80.0).contains(&client.metric("attempts_total")), "{}", client.metric("attempts_total"));
+        let connects = etcd_test_simulation::network::traffic(CLIENT).connects;
+        assert!((20..80).contains(&connects), "{connects}");
     });
 }
 

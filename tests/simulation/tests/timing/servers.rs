@@ -29,6 +29,15 @@ pub fn make_stray(world: &World, member: usize) {
     sleep(ms(2000));
 }
 
+/// Two members come back with another id, as after a restore. The third is out of reach.
+fn restore_two_members(world: &World) {
+    (0..3).for_each(|member| world.etcd.kill(member));
+    world.etcd.rebuild(false, std::iter::empty());
+    (0..2).for_each(|member| world.etcd.start_again(member));
+    Outage::Unreachable.strike(world, 2);
+    sleep(ms(3000));
+}
+
 #[test]
 fn a_new_connection_passes_over_an_address_that_does_not_answer() {
     for (outage, wait) in [(Outage::Down, 0), (Outage::Unreachable, 250), (Outage::Frozen, 250)] {
@@ -212,28 +221,26 @@ fn a_call_that_names_a_stray_member_does_not_share_the_failure_of_one_that_avoid
 #[test]
 fn calls_that_meet_a_new_cluster_together_ask_the_endpoints_once() {
     on_cluster(|world| {
-        let client = client_of(world, &[1, 2]);
+        let client = client_of(world, &[1, 2, 0]);
         client.get_async("/k").finish().expect("a get");
-        make_stray(world, 1);
-        Outage::Unreachable.strike(world, 2);
+        restore_two_members(world);
         let (before, patient) = (network::traffic(CLIENT).connects, Context::with_timeout_ms(30_000));
         let put = |_| client.kv_with(Some(&patient)).put_async("k", vec![b'v'; 70_000], &KvPut::default());
         (0..10).map(put).collect::<Vec<_>>().iter().for_each(|call| drop(call.finish_kv().expect("a put")));
         // Each large request has a connection of its own.
-        assert_eq!(network::traffic(CLIENT).connects - before, 10 + 2);
+        assert_eq!(network::traffic(CLIENT).connects - before, 10 + 3);
     });
 }
 
 #[test]
 fn calls_that_are_shorter_than_the_search_for_the_old_cluster_still_reach_the_new_one() {
     on_cluster(|world| {
-        let client = client_of(world, &[1, 2]);
+        let client = client_of(world, &[1, 2, 0]);
         get(&client, 3000).expect("a get");
-        make_stray(world, 1);
-        Outage::Unreachable.strike(world, 2);
+        restore_two_members(world);
         let put = || client.kv_with(Some(&Context::with_timeout_ms(400))).put("k", "v");
         assert!((0..10).any(|_| put().is_ok()));
-        assert!(now() <= ms(2000 + 1500 + 400), "{:?}", now());
+        assert!(now() <= ms(3000 + 1000 + 400), "{:?}", now());
     });
 }
 
@@ -260,29 +267,35 @@ fn a_client_of_a_stray_member_leaves_it_when_it_is_given_the_name_of_all() {
 }
 
 #[test]
-fn a_cluster_that_was_replaced_as_a_whole_is_followed() {
-    for (members, wait) in [(&[1][..], 0), (&[1, 0], 1500), (&[1, 2], 1500)] {
+fn a_cluster_that_was_replaced_as_a_whole_is_followed_once_most_servers_have_the_new_id() {
+    for (members, wait) in [(&[1][..], 0), (&[1, 0], 0), (&[1, 2, 0], 1000)] {
         on_cluster(move |world| {
             let client = client_of(world, members);
             get(&client, 3000).expect("a get");
-            make_stray(world, 1);
-            Outage::Down.strike(world, 0);
-            Outage::Unreachable.strike(world, 2);
-            assert_eq!(client.kv().put("k", "v").expect("a put").revision, 2);
-            assert_eq!(now(), ms(2000 + wait), "{members:?}");
+            restore_two_members(world);
+            let (put, took) = timed(|| client.kv().put("k", "v").expect("a put"));
+            assert_eq!((put.revision, took), (2, ms(wait)), "{members:?}");
         });
     }
 }
 
 #[test]
-fn a_client_that_has_never_found_a_majority_follows_a_replaced_cluster_after_one_vote() {
-    on_cluster(|world| {
-        Outage::Unreachable.strike(world, 2);
-        let client = client_of(world, &[1, 2]);
-        client.kv().put("k", "v").expect("the old cluster");
-        make_stray(world, 1);
-        let before = now();
-        assert_eq!(client.kv().put("k", "v").expect("the new cluster").revision, 2);
-        assert_eq!(now() - before, ms(1500));
-    });
+fn a_client_does_not_leave_its_cluster_for_a_stray_member_that_alone_answers() {
+    for is_name in [false, true] {
+        on_cluster(move |world| {
+            let client = if is_name { client_of_name(world) } else { client_of(world, &[1, 2, 0]) };
+            get(&client, 3000).expect("a get");
+            make_stray(world, 1);
+            [0, 2].into_iter().for_each(|member| Outage::Down.strike(world, member));
+            if is_name {
+                network::add_name("etcd.test", vec![Host::Member(1)]);
+            }
+            for _ in 0..3 {
+                let failure = client.kv().put("k", "v").expect_err("only the stray member");
+                assert_eq!((failure.status, failure.outcome), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED), "{failure:?}");
+                sleep(ms(30_000));
+            }
+            assert_eq!(asked_for(world, Write), []);
+        });
+    }
 }

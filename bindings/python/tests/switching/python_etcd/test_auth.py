@@ -76,13 +76,15 @@ def test_a_new_user_needs_a_password(side):
         side.etcd.auth.EtcdUser(side.client, side.root[1:]).write()
 
 
-def test_with_authentication_a_client_needs_its_login(private_side):
+def test_with_authentication_a_client_needs_its_login(private_side, monkeypatch):
     side, auth = wait_for_auth(private_side), private_side.etcd.auth
     root = auth.EtcdUser(side.client, "root")
     root.password = "secret"
     root.write()
     assert not auth.Auth(side.client).active
-    auth.Auth(side.client).active = True
+    if not side.is_v3:  # the server has two stores, of which this protects one
+        monkeypatch.setenv("ETCD_CLIENT_SETTINGS", "protocol=v2")
+    auth.Auth(side.connect()).active = True
     with pytest.raises(side.etcd.EtcdInsufficientPermissions):
         auth.EtcdRole(side.client, "reader").write()
 

@@ -56,9 +56,11 @@ impl Connection {
         }
         let request = self.read_request()?;
         if self.is_unscripted(&request) {
-            let reply = match request.is_id_query() {
-                true => Reply::json(200, r#"{"members":[]}"#),
-                false => Reply::json(404, r#"{"errorCode":100,"index":1}"#).header("X-Etcd-Index", "1"),
+            let reply = match request.is_read_before_write() {
+                true => Reply::json(404, r#"{"errorCode":100,"index":1}"#).header("X-Etcd-Index", "1"),
+                false if request.is_http2_preface() => Reply::v2_off().close_at(super::Place::End),
+                false if request.is_id_query() => Reply::etcd(200, 1, r#"{"members":[{"id":"1"},{"id":"2"}]}"#),
+                false => Reply::json(200, r#"{"etcdserver":"3.4.23","etcdcluster":"3.4.0"}"#),
             };
             return self.send(&reply.plan(false));
         }
@@ -69,7 +71,8 @@ impl Connection {
     }
 
     fn is_unscripted(&self, request: &Request) -> bool {
-        request.is_read_before_write() || (request.is_id_query() && !self.record.with(|book| book.hears_id_queries))
+        let is_of_survey = request.is_id_query() || request.is_release_query() || request.is_http2_preface();
+        request.is_read_before_write() || (is_of_survey && !self.record.with(|book| book.hears_id_queries))
     }
 
     /// Waits for the next bytes, and leaves them unread. The client writes so short a request in one piece.

@@ -44,6 +44,16 @@ impl Request {
         self.path().ends_with("/v2/members") && self.header("Cache-Control") == Some("no-cache")
     }
 
+    /// Whether the client asks by itself for the server's release, before it chooses its cluster.
+    pub fn is_release_query(&self) -> bool {
+        self.path().ends_with("/version") && self.header("Cache-Control") == Some("no-cache")
+    }
+
+    /// A client that chooses its protocol also tries gRPC.
+    pub fn is_http2_preface(&self) -> bool {
+        self.method == "PRI"
+    }
+
     /// Whether it is the quorum read that precedes a write. A check of the member reads the same key.
     pub fn is_read_before_write(&self) -> bool {
         self.path().ends_with("/_etcd_client_is_this_member_alive") && self.header("Cache-Control") == Some("no-cache")

@@ -1,0 +1,220 @@
+//! The questions of the survey to one server, over HTTP/1.1 and gRPC at once. None carries credentials or needs a
+//! permission. Only what etcd itself says is written into the report, and not what a proxy says in its place.
+
+use std::pin::pin;
+
+use crate::cluster::attempt::Failed;
+use crate::cluster::caller::Caller;
+use crate::cluster::config::Protocol;
+use crate::cluster::endpoint::Endpoint;
+use crate::cluster::member_check::explain_missing_grpc;
+use crate::cluster::membership::report::Report;
+use crate::cluster::membership::state::Need;
+use crate::cluster::membership::verdict::FIRST_WITHOUT_V2;
+use crate::cluster::probe::may_be_grpc_only;
+use crate::cluster::retry::is_transient;
+use crate::common::error::{Effect, Error, Finding, Result};
+use crate::common::mutex::Mutex;
+use crate::common::status::Status;
+use crate::net::cluster_id::{ClusterId, Reported};
+use crate::net::deadline::Budget;
+use crate::net::exchange::{timeout, within};
+use crate::net::grpc::channel::Sharing;
+use crate::net::grpc::error::ConnectionError;
+use crate::net::message::{Failure, HttpResponse, Request};
+use crate::net::pool::Pool;
+use crate::rt::clock;
+use crate::rt::future::{First, first, join};
+use crate::types::maintenance::Release;
+use crate::v2::failure::RequestInfo;
+use crate::{v2, v3};
+
+pub struct Questions<'a> {
+    pub caller: &'a Caller,
+    pub server: &'a Endpoint,
+    pub report: &'a Mutex<Report>,
+}
+
+impl Questions<'_> {
+    /// Fails unless the server has told all that is needed.
+    pub async fn ask(&self, need: Need) -> Result<()> {
+        match (need, self.caller.cluster.membership.protocol()) {
+            (Need::Cluster, _) => self.ask_over_grpc().await,
+            (Need::Protocol, Protocol::V2) => self.ask_for_v2().await,
+            (Need::Protocol, Protocol::Auto | Protocol::V3) => self.ask_for_both().await,
+        }
+    }
+
+    /// A client that keeps to v2 needs the id of a server without it only if v2 would harm that one.
+    async fn ask_for_v2(&self) -> Result<()> {
+        let asking_for_release = async {
+            let has_response = self.ask_for_release().await.is_ok();
+            // A proxy may pass on only the keys, and drop the other question.
+            let mut report = self.report.lock();
+            report.has_answered |= has_response && report.release.is_none();
+        };
+        let (listed, ()) = join(self.ask_for_members(), asking_for_release).await;
+        if self.report.lock().release >= Some(FIRST_WITHOUT_V2) {
+            return self.ask_over_grpc().await;
+        }
+        let is_answer = |error: &Error| matches!(error.status(), Status::ApiNotServed | Status::InvalidResponse);
+        match listed {
+            Err(error) if !is_answer(&error) => Err(error),
+            _ => {
+                self.report.lock().has_answered = true;
+                Ok(())
+            }
+        }
+    }
+
+    async fn ask_for_both(&self) -> Result<()> {
+        let mut over_http = pin!(join(self.ask_for_members(), self.ask_for_release()));
+        let mut over_grpc = pin!(self.ask_over_grpc());
+        let ((listed, told_release), grpc_result) = match first(over_http.as_mut(), over_grpc.as_mut()).await {
+            First::Left((Ok(()), _)) => return Ok(()),
+            First::Left(http_results) => {
+                self.report.lock().error = http_results.0.clone().err();
+                (http_results, over_grpc.await)
+            }
+            First::Right(grpc_result) => (over_http.await, grpc_result),
+        };
+        let Err(http_error) = listed else { return Ok(()) };
+        let mut report = self.report.lock();
+        if http_error.finding() == Some(Finding::PeerPort) {
+            *report = Report::of(&report.url);
+            return Err(http_error);
+        }
+        if report.serves_v3 && is_cut(&http_error) && told_release.as_ref().is_err_and(is_cut) {
+            report.serves_v2 = Some(false);
+        }
+        match (report.serves_v2, grpc_result) {
+            (Some(_), Ok(())) => Ok(()),
+            (Some(_), Err(grpc_error)) => Err(neither_api_served(&http_error, grpc_error)),
+            (None, _) => Err(with_protocol_advice(http_error)),
+        }
+    }
+
+    /// Only an answer with an id shows that v2 is served.
+    async fn ask_for_members(&self) -> Result<()> {
+        let sent = self.send(self.caller, v2::members::list_request()).await;
+        let mut report = self.report.lock();
+        if sent.as_ref().is_err_and(|error| error.status() == Status::ApiNotServed) {
+            report.serves_v2 = Some(false);
+        }
+        let response = sent?;
+        let url = self.server.url();
+        let Some(id) = ClusterId::from_headers(&response.headers) else {
+            let status = response.http_status;
+            let text =
+                format!("{url} answered {} with HTTP {status} and no cluster id, unlike etcd", v2::members::PATH);
+            return Err(Error::new(Status::InvalidResponse, text).at(url).with_http_status(status));
+        };
+        let members = v2::members::list(&response, RequestInfo { endpoint: url, effect: Effect::Read });
+        report.has_several_members = members.ok().map(|members| members.len() > 1);
+        report.id = Some(id);
+        report.has_answered = true;
+        report.serves_v2 = Some(true);
+        Ok(())
+    }
+
+    async fn ask_for_release(&self) -> Result<()> {
+        // The caller's pool is to keep only a connection whose cluster is known.
+        let apart = Caller { pool: Pool::separate(), ..self.caller.clone() };
+        let response = self.send(&apart, Request::get(v2::monitoring::VERSION_PATH)).await?;
+        let version = v2::monitoring::decode_version(&response, self.server.url());
+        self.report.lock().release = version.ok().and_then(|version| Release::parse(&version.server));
+        Ok(())
+    }
+
+    async fn send(&self, caller: &Caller, request: Request) -> Result<HttpResponse> {
+        let request = Request { is_uncached: true, ..request };
+        v2::call::send_anonymously(caller, self.server, &request, &self.budget()).await
+    }
+
+    fn budget(&self) -> Budget {
+        let config = self.caller.config();
+        Budget {
+            header_timeout: config.header_timeout,
+            connect_timeout: config.connect_timeout,
+            may_resend: true,
+            ..Budget::default()
+        }
+    }
+
+    async fn ask_over_grpc(&self) -> Result<()> {
+        v3::require_no_path(self.server)?;
+        let Err(error) = self.ask_on_new_channel().await else { return Ok(()) };
+        let failure =
+            self.caller.cluster.connector.explain_failure(Failure::NotSent(error), self.server.origin()).await;
+        let failed = Failed::classify(failure, Effect::Read);
+        Err(explain_missing_grpc(self.caller, self.server, &Budget::default(), failed).await.into_error())
+    }
+
+    /// An open channel may be silent.
+    async fn ask_on_new_channel(&self) -> Result<()> {
+        let sender = self.caller.sender();
+        let target = self.server.request_target(String::new());
+        let budget = self.budget();
+        let started = clock::now();
+        let connecting = within(budget.connect_limit(started, started), sender.connect_grpc(&target, Sharing::Calls));
+        let channel = connecting.await.map_err(|limit| timeout(&target, limit, started, "connecting"))??;
+        let asking_for_id = async {
+            let reported = match v3::probes::fetch_cluster_id(channel.clone()).await {
+                // A proxy may bar watches.
+                Err(ConnectionError::HttpStatus(403)) => Reported::Nothing,
+                result => result.map_err(|error| sender.explain_grpc_error(error, &target, "before the answer"))?,
+            };
+            if let Reported::Id(id) = reported {
+                channel.cluster.set(id);
+            }
+            sender.pool.channels().add(&target.origin, false, channel.clone());
+            let mut report = self.report.lock();
+            report.serves_v3 = true;
+            if let Reported::NotYet(refusal) = reported {
+                let failure = v3::refusal::failure(refusal, self.server);
+                return Err(v3::refusal::numbered_failure(failure, self.server, Status::Api));
+            }
+            report.id = report.id.or(reported.id());
+            report.has_answered = true;
+            Ok(())
+        };
+        let count_members = async || {
+            let has_several = v3::probes::has_several_members(channel.clone()).await?;
+            self.report.lock().has_several_members.get_or_insert(has_several);
+            Some(())
+        };
+        let asking = async {
+            // A server may take only one call at a time.
+            if channel.max_streams() > 1 {
+                return join(asking_for_id, count_members()).await.0;
+            }
+            asking_for_id.await?;
+            count_members().await;
+            Ok(())
+        };
+        let answered = within(budget.header_limit(started), asking).await;
+        answered.map_err(|limit| timeout(&target, limit, started, "waiting for the answer"))?
+    }
+}
+
+/// A port for gRPC alone ends a connection that brings HTTP/1.1, during the handshake or after it.
+fn is_cut(error: &Error) -> bool {
+    error.status() == Status::Io || error.finding() == Some(Finding::AlpnRejected)
+}
+
+fn with_protocol_advice(error: Error) -> Error {
+    if error.status() != Status::InvalidResponse && !may_be_grpc_only(&error) {
+        return error;
+    }
+    let advice =
+        "behind a proxy that passes on only a part of etcd's requests, choose v2 or v3 with «etcd_config_set_protocol»";
+    error.with_message(format!("{}; {advice}", error.message()))
+}
+
+/// Passes an outage through. Otherwise reports the missing v2 API first, as the more useful fact.
+fn neither_api_served(not_served: &Error, error: Error) -> Error {
+    if is_transient(&error) {
+        return error;
+    }
+    not_served.with_message(format!("{}; and v3 cannot be reached either: {}", not_served.message(), error.message()))
+}

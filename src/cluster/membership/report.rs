@@ -1,0 +1,72 @@
+//! What one server has said of itself, and the error for reports that give no verdict.
+
+use std::sync::Arc;
+
+use crate::cluster::unavailable::cluster_unavailable;
+use crate::common::error::{Error, short_list};
+use crate::common::status::Status;
+use crate::net::cluster_id::ClusterId;
+use crate::types::maintenance::Release;
+
+/// Each fact counts by itself, and None means that the server has not told it.
+#[derive(Debug, Clone, Default)]
+pub struct Report {
+    pub url: Arc<str>,
+    /// Whether it has answered or failed all its questions once.
+    pub is_complete: bool,
+    /// Whether it has told its id, or has shown that it has none, as kine and `grpc-proxy` do.
+    pub has_answered: bool,
+    pub id: Option<ClusterId>,
+    pub has_several_members: Option<bool>,
+    pub release: Option<Release>,
+    pub serves_v2: Option<bool>,
+    pub serves_v3: bool,
+    /// Why it lacks a fact.
+    pub error: Option<Error>,
+}
+
+impl Report {
+    pub fn of(url: &Arc<str>) -> Report {
+        Report { url: url.clone(), ..Report::default() }
+    }
+
+    /// The entry of an error's list.
+    pub(super) fn to_error(&self) -> Error {
+        let url = &self.url;
+        let size = match self.has_several_members {
+            Some(true) => ", which has several members",
+            Some(false) => ", which has one member",
+            None => "",
+        };
+        let (status, text) = match (self.id, &self.error) {
+            (Some(id), _) => (Status::InvalidResponse, format!("{url} is of the cluster {id}{size}")),
+            (None, Some(error)) => return error.clone(),
+            (None, None) if self.has_answered => (Status::InvalidResponse, format!("{url} tells no cluster id")),
+            (None, None) => (Status::Timeout, format!("{url}: no answer so far")),
+        };
+        Error::new(status, text).at(url)
+    }
+}
+
+/// The error for reports that `choose_cluster` cannot judge.
+pub(super) fn no_cluster(reports: &[Report]) -> Error {
+    let mut list: Vec<Error> = reports.iter().map(Report::to_error).collect();
+    if reports.iter().all(|report| report.id.is_none()) {
+        // The addresses of a name are one endpoint to the application.
+        list.dedup_by(|one, other| one.endpoint() == other.endpoint());
+        return cluster_unavailable(list);
+    }
+    let answers: Vec<&str> = list.iter().map(Error::message).collect();
+    let text = format!(
+        "the servers do not show which cluster is the right one, and a member that has lost its data can pass for a cluster: \
+         {}; remove the wrong or dead endpoints, or name the right id with «etcd_config_set_cluster_id»",
+        short_list(&answers, "; ")
+    );
+    Error::new(Status::Cluster, text).with_list(list)
+}
+
+/// The error for reports that `choose_protocol` cannot judge.
+pub(super) fn no_protocol(reports: &[Report]) -> Error {
+    let list = reports.iter().map(|report| report.error.clone().unwrap_or_else(|| report.to_error()));
+    cluster_unavailable(list.collect())
+}
