@@ -29,6 +29,8 @@ use crate::types::maintenance::Release;
 use crate::v2::failure::RequestInfo;
 use crate::{v2, v3};
 
+const MAX_REPEATS: usize = 2;
+
 pub struct Questions<'a> {
     pub caller: &'a Caller,
     pub server: &'a Endpoint,
@@ -38,6 +40,24 @@ pub struct Questions<'a> {
 impl Questions<'_> {
     /// Fails unless the server has told all that is needed.
     pub async fn ask(&self, need: Need) -> Result<()> {
+        let mut result = self.ask_once(need).await;
+        for _ in 0..MAX_REPEATS {
+            if !result.as_ref().is_err_and(|error| self.may_have_met_dead_backend(error)) {
+                break;
+            }
+            result = self.ask_once(need).await;
+        }
+        result
+    }
+
+    /// A balancer without health checks leads some connections to a member that is down, while others get answers.
+    fn may_have_met_dead_backend(&self, error: &Error) -> bool {
+        let report = self.report.lock();
+        let has_fact = report.serves_v3 || report.serves_v2.is_some() || report.release.is_some();
+        has_fact && matches!(error.status(), Status::Io | Status::HttpStatus | Status::NoLeader)
+    }
+
+    async fn ask_once(&self, need: Need) -> Result<()> {
         match (need, self.caller.cluster.membership.protocol()) {
             (Need::Cluster, _) => self.ask_over_grpc().await,
             (Need::Protocol, Protocol::V2) => self.ask_for_v2().await,
@@ -69,22 +89,24 @@ impl Questions<'_> {
 
     async fn ask_for_both(&self) -> Result<()> {
         let mut over_http = pin!(join(self.ask_for_members(), self.ask_for_release()));
-        let mut over_grpc = pin!(self.ask_over_grpc());
-        let ((listed, told_release), grpc_result) = match first(over_http.as_mut(), over_grpc.as_mut()).await {
+        let mut over_grpc = pin!(self.ask_on_new_channel());
+        let (listed, grpc_result) = match first(over_http.as_mut(), over_grpc.as_mut()).await {
             First::Left((Ok(()), _)) => return Ok(()),
-            First::Left(http_results) => {
-                self.report.lock().error = http_results.0.clone().err();
-                (http_results, over_grpc.await)
+            First::Left((listed, _)) => {
+                self.report.lock().error = listed.clone().err();
+                (listed, over_grpc.await)
             }
-            First::Right(grpc_result) => (over_http.await, grpc_result),
+            First::Right(grpc_result) => (over_http.await.0, grpc_result),
         };
         let Err(http_error) = listed else { return Ok(()) };
+        let grpc_result = self.explained(grpc_result).await;
+        let is_grpc_only = grpc_result.is_ok() && self.is_port_for_grpc_alone(&http_error).await;
         let mut report = self.report.lock();
         if http_error.finding() == Some(Finding::PeerPort) {
             *report = Report::of(&report.url);
             return Err(http_error);
         }
-        if report.serves_v3 && is_cut(&http_error) && told_release.as_ref().is_err_and(is_cut) {
+        if is_grpc_only {
             report.serves_v2 = Some(false);
         }
         match (report.serves_v2, grpc_result) {
@@ -92,6 +114,15 @@ impl Questions<'_> {
             (Some(_), Err(grpc_error)) => Err(neither_api_served(&http_error, grpc_error)),
             (None, _) => Err(with_protocol_advice(http_error)),
         }
+    }
+
+    /// Such a port cuts HTTP/1.1, but so does a balancer that meets a dead member. Only the handshake tells them apart.
+    async fn is_port_for_grpc_alone(&self, http_error: &Error) -> bool {
+        let target = self.server.request_target(String::new());
+        let connector = &self.caller.cluster.connector;
+        http_error.finding() == Some(Finding::AlpnRejected)
+            || (http_error.status() == Status::Io
+                && connector.speaks_only_http2(&target.origin, target.addresses.as_ref()).await)
     }
 
     /// Only an answer with an id shows that v2 is served.
@@ -118,6 +149,10 @@ impl Questions<'_> {
     }
 
     async fn ask_for_release(&self) -> Result<()> {
+        // A repeat with as many requests would meet the same members of a balancer that takes them in turn.
+        if self.report.lock().release.is_some() {
+            return Ok(());
+        }
         // The caller's pool is to keep only a connection whose cluster is known.
         let apart = Caller { pool: Pool::separate(), ..self.caller.clone() };
         let response = self.send(&apart, Request::get(v2::monitoring::VERSION_PATH)).await?;
@@ -131,19 +166,19 @@ impl Questions<'_> {
         v2::call::send_anonymously(caller, self.server, &request, &self.budget()).await
     }
 
+    /// The header timeout ends a round of the survey, and no question.
     fn budget(&self) -> Budget {
-        let config = self.caller.config();
-        Budget {
-            header_timeout: config.header_timeout,
-            connect_timeout: config.connect_timeout,
-            may_resend: true,
-            ..Budget::default()
-        }
+        Budget { connect_timeout: self.caller.config().connect_timeout, may_resend: true, ..Budget::default() }
     }
 
     async fn ask_over_grpc(&self) -> Result<()> {
+        self.explained(self.ask_on_new_channel().await).await
+    }
+
+    /// Finding out why gRPC has failed can take further requests.
+    async fn explained(&self, grpc_result: Result<()>) -> Result<()> {
         v3::require_no_path(self.server)?;
-        let Err(error) = self.ask_on_new_channel().await else { return Ok(()) };
+        let Err(error) = grpc_result else { return Ok(()) };
         let failure =
             self.caller.cluster.connector.explain_failure(Failure::NotSent(error), self.server.origin()).await;
         let failed = Failed::classify(failure, Effect::Read);
@@ -152,11 +187,12 @@ impl Questions<'_> {
 
     /// An open channel may be silent.
     async fn ask_on_new_channel(&self) -> Result<()> {
+        v3::require_no_path(self.server)?;
         let sender = self.caller.sender();
         let target = self.server.request_target(String::new());
-        let budget = self.budget();
         let started = clock::now();
-        let connecting = within(budget.connect_limit(started, started), sender.connect_grpc(&target, Sharing::Calls));
+        let connecting =
+            within(self.budget().connect_limit(started, started), sender.connect_grpc(&target, Sharing::Calls));
         let channel = connecting.await.map_err(|limit| timeout(&target, limit, started, "connecting"))??;
         let asking_for_id = async {
             let reported = match v3::probes::fetch_cluster_id(channel.clone()).await {
@@ -183,23 +219,14 @@ impl Questions<'_> {
             self.report.lock().has_several_members.get_or_insert(has_several);
             Some(())
         };
-        let asking = async {
-            // A server may take only one call at a time.
-            if channel.max_streams() > 1 {
-                return join(asking_for_id, count_members()).await.0;
-            }
-            asking_for_id.await?;
-            count_members().await;
-            Ok(())
-        };
-        let answered = within(budget.header_limit(started), asking).await;
-        answered.map_err(|limit| timeout(&target, limit, started, "waiting for the answer"))?
+        // A server may take only one call at a time.
+        if channel.max_streams() > 1 {
+            return join(asking_for_id, count_members()).await.0;
+        }
+        asking_for_id.await?;
+        count_members().await;
+        Ok(())
     }
-}
-
-/// A port for gRPC alone ends a connection that brings HTTP/1.1, during the handshake or after it.
-fn is_cut(error: &Error) -> bool {
-    error.status() == Status::Io || error.finding() == Some(Finding::AlpnRejected)
 }
 
 fn with_protocol_advice(error: Error) -> Error {

@@ -23,7 +23,7 @@ use crate::common::error::{Error, Finding, Result};
 use crate::common::metrics::Metrics;
 use crate::common::simulation;
 use crate::common::status::Status;
-use crate::rt::future::BoxFuture;
+use crate::rt::future::{BoxFuture, join};
 
 /// Lets the kernel detect a dead host: it probes a silent connection every few seconds, and drops it after 30 seconds
 /// without an acknowledgement. Go starts probing after 30 seconds and gives up after minutes.
@@ -143,6 +143,19 @@ impl Connector {
             Failure::NotSent(_) => Failure::NotSent(advice::tls_required(origin)),
             Failure::Unknown(_) => Failure::Unknown(advice::tls_required(origin)),
         }
+    }
+
+    /// Whether the server negotiates only HTTP/2 over TLS. Go's gRPC servers accept a handshake that offers HTTP/1.1,
+    /// and then close the connection silently.
+    pub async fn speaks_only_http2(&self, origin: &Origin, addresses: Option<&Arc<Addresses>>) -> bool {
+        let negotiates = async |alpn| {
+            let transport =
+                self.tunnel(origin, addresses, alpn, &unchanged).await.ok().filter(|opened| !opened.is_secured)?;
+            let stream = self.tls.connect(origin, transport, alpn).await.ok()?;
+            Some(stream.get_ref().1.alpn_protocol().is_some())
+        };
+        origin.scheme.is_encrypted()
+            && Box::pin(join(negotiates(Alpn::Http2), negotiates(Alpn::Http1))).await == (Some(true), Some(false))
     }
 
     /// Returns the cURL options for a connection to `origin`.

@@ -1,9 +1,13 @@
 //! A client finds out which API a real etcd serves.
 
+use std::time::Duration;
+
 use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config};
-use etcd_test_support::{EtcdCluster, EtcdServer, Relay, Reply, ScriptedServer};
+use etcd_test_support::etcd_program::skips_without;
+use etcd_test_support::relay::{Fault, Mode};
+use etcd_test_support::{EtcdCluster, EtcdServer, Relay, Reply, ScriptedServer, TlsFiles, free_port, wait_until};
 
 /// Writes and reads over whatever API it is, and gives which one it was.
 fn spoken(client: &Client) -> i32 {
@@ -105,4 +109,41 @@ fn statistics_are_v2s_alone_and_other_calls_about_members_work_without_it() {
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_UNSUPPORTED, ETCD_NOT_APPLIED), "{failure:?}");
     assert!(failure.message.contains("/metrics"), "{}", failure.message);
     assert!(client.version().expect("a version").0.starts_with("3."));
+}
+
+/// A balancer cuts the connections that it has led to a dead member.
+#[test]
+fn a_cut_connection_neither_hides_v2_nor_fails_the_first_call() {
+    if crate::without_v2::NO_V2_ANYWHERE.skips() {
+        return;
+    }
+    let server = EtcdServer::builder().enable_v2(true).start();
+    let relay = Relay::to(server.endpoint());
+    relay.break_next("GET /v2/members", Fault::CutResponse(0));
+    assert_eq!(spoken(&Client::of(&relay.endpoint())), ETCD_PROTOCOL_V2);
+}
+
+#[test]
+fn v3_is_found_at_a_port_for_grpc_alone() {
+    if skips_without(&["3.6"]) {
+        return;
+    }
+    let files = TlsFiles::new();
+    let http_port = format!("--listen-client-http-urls=http://127.0.0.1:{}", free_port());
+    let plain = format!("http://127.0.0.1:{}", free_port());
+    let server = EtcdServer::builder().version("3.6").plain().tls(&files).also_listening(&plain);
+    let server = server.extra_args([http_port]).start();
+    let client = Config::new(&[]).endpoints(&[server.endpoint()]).ca_file(&files.ca_path()).patient().build();
+    assert_eq!(spoken(&client), ETCD_PROTOCOL_V3);
+}
+
+#[test]
+fn a_distant_client_finds_its_protocol_although_that_takes_longer_than_its_header_timeout() {
+    let files = TlsFiles::new();
+    let server = EtcdServer::builder().plain().tls(&files).start();
+    let relay = Relay::to(server.endpoint());
+    relay.set_mode(Mode::Slow { delay: Duration::from_millis(200), bytes_per_second: 1_000_000 });
+    let config = Config::new(&[]).endpoints(&[relay.endpoint().replace("http:", "https:")]).ca_file(&files.ca_path());
+    let client = config.header_timeout_ms(700).build();
+    wait_until("an answer", || client.get("/k").is_err_and(|failure| failure.api_code == ETCD_API_KEY_NOT_FOUND));
 }

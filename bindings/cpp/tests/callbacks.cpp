@@ -97,7 +97,7 @@ static void the_log_goes_to_a_callable(const etcd::client&)
         CHECK_EQUAL(1, alive.load(), "its callable lives");
         (void)client->get(check::key("logged"));
         const std::lock_guard lock(mutex);
-        CHECK(!lines.empty() && lines[0].find("logged") != std::string::npos, "and gets what is logged");
+        CHECK(!lines.empty() && lines.back().find("logged") != std::string::npos, "and gets what is logged");
     }
     CHECK_EQUAL(0, alive.load(), "it is destroyed with the last that can log");
 

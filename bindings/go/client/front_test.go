@@ -68,6 +68,7 @@ func (f *front) turnTo(endpoint string) {
 // Starts a server of v2 on which every key has this value.
 func serveValue(t *testing.T, value string) string {
 	server := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, _ *http.Request) {
+		response.Header().Set("X-Etcd-Cluster-Id", "1")
 		response.Header().Set("X-Etcd-Index", "1")
 		io.WriteString(response, `{"action":"get","node":{"key":"/key","value":"`+value+`"}}`)
 	}))
@@ -78,6 +79,7 @@ func serveValue(t *testing.T, value string) string {
 // Starts a server of v2 that answers a get and a watch alike, with this value at index 2.
 func serveMember(t *testing.T, value string) string {
 	server := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
+		response.Header().Set("X-Etcd-Cluster-Id", "1")
 		response.Header().Set("X-Etcd-Index", "2")
 		if request.FormValue("waitIndex") != "3" {
 			io.WriteString(response, `{"action":"set","node":{"key":"/key","value":"`+value+`","modifiedIndex":2}}`+"\n")

@@ -35,7 +35,7 @@ func TestManyGoroutinesShareAClient(t *testing.T) {
 
 func TestACallThatWaitsTakesNoThread(t *testing.T) {
 	url, connections := silentServer(t)
-	client := clientOf(t, url)
+	client := clientWith(t, etcd.Config{Endpoints: []string{url}, Protocol: 2})
 	ctx, cancel := context.WithCancel(context.Background())
 	threads := func() int { return pprof.Lookup("threadcreate").Count() }
 	before := threads()

@@ -56,7 +56,7 @@ func TestServersThatAreNotEtcd(t *testing.T) {
 	ctx := within(t, patience)
 	equal(t, errorOf(keysAt(t, serve(t, answer(200, "<html>"))).Get(ctx, "/a", nil)), client.ErrInvalidJSON)
 	equal(t, errorOf(keysAt(t, serve(t, http.NotFound)).Get(ctx, "/a", nil)), client.ErrInvalidJSON)
-	equal(t, errorOf(keysAt(t, serve(t, answer(200, ""))).Get(ctx, "/a", nil)), client.ErrEmptyBody)
+	equal(t, errorOf(keysAt(t, serve(t, answer(200, ""))).Get(ctx, "/a", nil)), either(ours, client.ErrInvalidJSON, client.ErrEmptyBody))
 	equal(t, show(keysAt(t, serve(t, answer(502, "<html>"))).Get(ctx, "/a", nil)), "cluster error")
 }
 

@@ -40,7 +40,8 @@ class CallsTest < ClusterTest
     [0.05, 0.5, 5].each do |timeout|
       server = silent_server
       peer = quiet_thread { answer_until_a_write(accept_from(server)) }
-      error = assert_raises(EtcdClient::DeadlineExceeded) { client_of(server).set("/a", "1", timeout: timeout) }
+      over_v2 = client("http://127.0.0.1:#{server.addr[1]}", protocol: 2)
+      error = assert_raises(EtcdClient::DeadlineExceeded) { over_v2.set("/a", "1", timeout: timeout) }
       return assert_equal(:maybe_applied, error.outcome) if !peer.alive? && peer.value
 
       peer.kill

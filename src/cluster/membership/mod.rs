@@ -8,11 +8,12 @@
 //!
 //! Main types: `Membership` (the verdicts, a field of `Cluster`) and `Report`.
 //!
-//! Start reading at `verdict.rs`, which has the rules. `survey.rs` gathers the reports from `servers.rs` and keeps its
-//! verdicts in `state.rs`, for which `waiting.rs` lets calls wait. `second_store.rs` looks at the other members before v3
-//! is chosen, and `connection_check.rs` at each new connection. `releases.rs` knows whether all members can take a batch.
-//! The requests for all this come from `cluster/probe.rs`.
+//! Start reading at `verdict.rs`, which has the rules. `survey.rs` gathers the reports from `servers.rs`, and `conclusion.rs`
+//! keeps the verdicts in `state.rs`, for which `waiting.rs` lets calls wait. `second_store.rs` looks at the other members
+//! before v3 is chosen, and `connection_check.rs` at each new connection. `releases.rs` knows whether all members can take
+//! a batch. The requests for all this come from `cluster/probe.rs`.
 
+mod conclusion;
 mod connection_check;
 pub mod releases;
 pub mod report;

@@ -1,9 +1,10 @@
 //! What one server has said of itself, and the error for reports that give no verdict.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use crate::cluster::unavailable::cluster_unavailable;
-use crate::common::error::{Error, short_list};
+use crate::common::error::{Error, Finding, short_list};
 use crate::common::status::Status;
 use crate::net::cluster_id::ClusterId;
 use crate::types::maintenance::Release;
@@ -30,6 +31,10 @@ impl Report {
         Report { url: url.clone(), ..Report::default() }
     }
 
+    pub(super) fn is_silent(&self) -> bool {
+        !self.has_answered && self.error.is_none()
+    }
+
     /// The entry of an error's list.
     pub(super) fn to_error(&self) -> Error {
         let url = &self.url;
@@ -48,6 +53,16 @@ impl Report {
     }
 }
 
+/// For the calls that fail. The questions themselves go on, or a distant server could never answer.
+pub(super) fn blame_header_timeout(reports: &mut [Report], limit: Duration) {
+    for report in reports.iter_mut().filter(|report| !report.is_complete && report.error.is_none()) {
+        let url = &report.url;
+        let text =
+            format!("{url}: the header timeout passed after {} ms while waiting for the answer", limit.as_millis());
+        report.error = Some(Error::new(Status::Timeout, text).at(url).with_finding(Some(Finding::HeaderTimeout)));
+    }
+}
+
 /// The error for reports that `choose_cluster` cannot judge.
 pub(super) fn no_cluster(reports: &[Report]) -> Error {
     let mut list: Vec<Error> = reports.iter().map(Report::to_error).collect();
@@ -57,9 +72,13 @@ pub(super) fn no_cluster(reports: &[Report]) -> Error {
         return cluster_unavailable(list);
     }
     let answers: Vec<&str> = list.iter().map(Error::message).collect();
+    let advice = match reports.iter().all(|report| report.is_complete) {
+        true => "start the other members, remove the wrong or dead endpoints",
+        false => "try again when more have answered",
+    };
     let text = format!(
         "the servers do not show which cluster is the right one, and a member that has lost its data can pass for a cluster: \
-         {}; remove the wrong or dead endpoints, or name the right id with «etcd_config_set_cluster_id»",
+         {}; {advice}, or name the right id with «etcd_config_set_cluster_id»",
         short_list(&answers, "; ")
     );
     Error::new(Status::Cluster, text).with_list(list)

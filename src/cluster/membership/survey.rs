@@ -1,25 +1,21 @@
-//! The task that asks all servers, and keeps the verdicts. It has no caller and no deadline.
+//! The task that asks all servers, and judges their reports. It has no caller and no deadline.
 //!
-//! A round ends when a rule applies, when every server has answered or failed, or a second after the first answer. After a
-//! round without a verdict, the survey goes on for as long as a server is silent, because that may only be far away.
+//! A round ends when a rule applies, when every server has answered or failed, a second after the first answer, or at the
+//! header timeout. After a round without a verdict, the survey goes on for as long as a server is silent, because that may
+//! only be far away.
 
 use std::pin::pin;
 use std::sync::Arc;
 use std::task::Poll;
 use std::time::Duration;
 
-use super::report::{Report, no_cluster, no_protocol};
+use super::report::{Report, blame_header_timeout, no_cluster, no_protocol};
 use super::servers::Servers;
-use super::state::{Facts, Membership, Need, State};
-use super::verdict::{Api, Chosen, FIRST_WITHOUT_V2, choose_cluster, choose_protocol, distinct_ids};
+use super::state::{Membership, Need, State};
+use super::verdict::{Chosen, choose_cluster, choose_protocol};
 use crate::cluster::caller::Caller;
 use crate::cluster::config::Protocol;
-use crate::cluster::health::{Evidence, MIN_SILENCE, Symptom};
-use crate::cluster::retry::is_transient;
-use crate::common::error::{Error, Result, short_list};
-use crate::common::log::Level;
-use crate::common::status::Status;
-use crate::net::cluster_id::ClusterId;
+use crate::net::deadline::MAX_WAIT;
 use crate::rt;
 use crate::rt::clock;
 use crate::rt::future::{first, join_all};
@@ -32,11 +28,11 @@ const TICKS_IN_ROUND: u32 = 10;
 const HEAD_START: Duration = Duration::from_millis(250);
 
 pub struct Survey {
-    caller: Caller,
-    need: Need,
-    generation: u64,
+    pub(super) caller: Caller,
+    pub(super) need: Need,
+    pub(super) generation: u64,
     /// The pinned endpoint comes first.
-    endpoints: Vec<Servers>,
+    pub(super) endpoints: Vec<Servers>,
 }
 
 impl Survey {
@@ -56,7 +52,7 @@ impl Survey {
         }));
     }
 
-    fn membership(&self) -> &Membership {
+    pub(super) fn membership(&self) -> &Membership {
         &self.caller.cluster.membership
     }
 
@@ -131,8 +127,12 @@ impl Survey {
 
     async fn judge(&self) {
         loop {
-            self.wait_for_round().await;
-            let reports = self.reports();
+            let header_timeout = self.caller.config().header_timeout;
+            let is_overdue = clock::timeout(header_timeout.unwrap_or(MAX_WAIT), self.wait_for_round()).await.is_err();
+            let mut reports = self.reports();
+            if let Some(limit) = header_timeout.filter(|_| is_overdue) {
+                blame_header_timeout(&mut reports, limit);
+            }
             let is_last = reports.iter().all(|report| report.is_complete);
             let known = self.membership().known();
             let is_first_verdict = !self.membership().has(self.need);
@@ -140,7 +140,10 @@ impl Survey {
             self.record_risk_of_health(&reports);
             let Some(cluster) = choose_cluster(&reports, &known, true) else {
                 self.end_round(&reports, None, Err(no_cluster(&reports)), is_last);
-                if is_last { return self.report_outage(&reports) } else { continue }
+                if is_last || is_overdue {
+                    self.report_outage(&reports);
+                }
+                if is_last { return } else { continue }
             };
             self.take_cluster(&reports, cluster, known.id);
             let result = match (self.need, choose_protocol(&reports, cluster, &self.membership().known(), true)) {
@@ -149,6 +152,9 @@ impl Survey {
                 (Need::Protocol, None)
                     if reports.iter().any(|report| cluster.includes(report) && !report.is_complete) =>
                 {
+                    if is_overdue {
+                        self.end_round(&reports, Some(cluster), Err(no_protocol(&reports)), false);
+                    }
                     continue;
                 }
                 (Need::Protocol, None) => Err(no_protocol(&reports)),
@@ -158,146 +164,5 @@ impl Survey {
             }
             return self.end_round(&reports, Some(cluster), result, true);
         }
-    }
-
-    /// Changes the client's state, unless the endpoints have been replaced.
-    fn update<T>(&self, change: impl FnOnce(&mut State) -> T) -> Option<T> {
-        let mut state = self.membership().state.lock();
-        if state.generation == self.generation { Some(change(&mut state)) } else { None }
-    }
-
-    /// This holds for any of the clusters, because `/health` may name any server.
-    fn record_risk_of_health(&self, reports: &[Report]) {
-        let is_too_new = |report: &Report| report.release >= Some(FIRST_WITHOUT_V2);
-        let may_serve_v2 = |report: &Report| report.serves_v2 != Some(false) && !is_too_new(report);
-        let is_risky = reports.iter().any(is_too_new) && reports.iter().any(may_serve_v2);
-        self.update(|state| state.facts.health_may_crash_member |= is_risky);
-    }
-
-    fn take_cluster(&self, reports: &[Report], cluster: Chosen, former: Option<ClusterId>) {
-        let membership = self.membership();
-        let members = || reports.iter().filter(|report| cluster.includes(report));
-        let has_moved = former.is_some() && former != cluster.0;
-        self.update(|state| {
-            if has_moved {
-                state.facts =
-                    Facts { health_may_crash_member: state.facts.health_may_crash_member, ..Facts::default() };
-                membership.set_has(Need::Protocol, false);
-            }
-            // A client with one server has no choice, and follows it whatever it lists.
-            let has_several_members =
-                reports.len() > 1 && members().any(|member| member.has_several_members == Some(true));
-            state.facts.has_several_members |= has_several_members;
-            state.facts.has_v2 |= members().any(|member| member.serves_v2 == Some(true));
-            if let Some(id) = cluster.0 {
-                membership.id.set(id);
-            }
-            membership.set_has(Need::Cluster, true);
-        });
-        let Some(member) = members().next() else { return };
-        if let (true, Some(old), Some(new)) = (has_moved, former, cluster.0) {
-            self.caller.cluster.log_replacement(&member.url, old, new);
-        }
-        // A call finds out at once about an endpoint that refuses, but not about one that is silent or of another cluster.
-        let fails_at_once = |error: &Error| is_transient(error) && error.status() != Status::Timeout;
-        let is_good = |report: &Report| cluster.includes(report) || report.error.as_ref().is_some_and(fails_at_once);
-        let Some(pinned) = self.endpoints.first() else { return };
-        pinned.prefer_member_of(cluster);
-        if !pinned.reports().iter().any(is_good) {
-            self.caller.cluster.ring.current().pin_to(|endpoint| *endpoint.shared_url() == member.url);
-        }
-    }
-
-    async fn take_protocol(&self, reports: &[Report], api: Api) -> Result<()> {
-        let membership = self.membership();
-        let former = membership.protocol();
-        let mut too_new = None;
-        let protocol = match api {
-            Api::V2 => Protocol::V2,
-            Api::V3 => Protocol::V3,
-            Api::V3UnlessOthersUseV2 => {
-                let found = self.caller.look_for_second_store(reports, membership.facts().second_store).await;
-                self.update(|state| {
-                    state.facts.has_v2 |= found.has_v2;
-                    state.facts.second_store = found.in_use.clone();
-                });
-                found.require_none_in_use(reports)?;
-                Protocol::V3
-            }
-            Api::TooNewForV2(member) => {
-                too_new = Some(member);
-                if former == Protocol::V2 { Protocol::V2 } else { Protocol::V3 }
-            }
-        };
-        self.update(|state| {
-            membership.set_protocol(protocol);
-            membership.set_has(Need::Protocol, protocol == Protocol::V3 || too_new.is_none());
-            state.facts.too_new = too_new;
-        });
-        if former == Protocol::Auto {
-            self.drop_other_api(protocol);
-        }
-        self.caller.cluster.require_v2_is_safe()
-    }
-
-    /// An idle connection of a client without a thread would delay its member's shutdown.
-    fn drop_other_api(&self, protocol: Protocol) {
-        if protocol == Protocol::V3 {
-            self.caller.pool.close_idle_http1();
-            let text =
-                "this client speaks etcd v3 from now on, where the keys API shares its keys with every v3 program";
-            self.caller.config().log.write(Level::Info, text);
-        } else if let Some(pinned) = self.endpoints.first() {
-            self.caller.pool.channels().forget_idle(pinned.endpoint.origin());
-        }
-    }
-
-    fn warn_of_missing_answers(&self, reports: &[Report]) {
-        let missing: Vec<&str> =
-            reports.iter().filter(|report| !report.has_answered).map(|report| &*report.url).collect();
-        if missing.is_empty() {
-            return;
-        }
-        let text = format!(
-            "this client has chosen without an answer from {}, which could belong to the right cluster or serve v2; set \
-             «etcd_config_set_cluster_id» and «etcd_config_set_protocol» to rule that out",
-            short_list(&missing, ", ")
-        );
-        self.caller.config().log.write(Level::Warn, &text);
-    }
-
-    /// The calls that fail have tried no endpoint, so the log and the calls that wait learn of an outage here.
-    fn report_outage(&self, reports: &[Report]) {
-        let cluster = &self.caller.cluster;
-        for (position, servers) in self.endpoints.iter().enumerate() {
-            let is_down = servers.reports().iter().all(|report| !report.has_answered);
-            let Some(error) = servers.reports().first().map(Report::to_error).filter(|_| is_down) else { continue };
-            let waited = if error.status() == Status::Timeout { MIN_SILENCE } else { Duration::ZERO };
-            let is_last = position + 1 == self.endpoints.len();
-            cluster
-                .report(servers.endpoint.as_ref(), Evidence::of_failure(Symptom::of(&error, waited), &error, is_last));
-        }
-        cluster.ring.current().outage.on_failed_round(no_cluster(reports).list());
-    }
-
-    fn end_round(&self, reports: &[Report], cluster: Option<Chosen>, result: Result<()>, is_last: bool) {
-        let ids = distinct_ids(reports);
-        let only_cluster = cluster.or((ids.len() <= 1).then_some(Chosen(ids.first().copied())));
-        let members = || reports.iter().filter(|report| only_cluster.is_some_and(|cluster| cluster.includes(report)));
-        let api = match self.membership().protocol() {
-            Protocol::Auto if members().any(|member| member.serves_v2 == Some(true)) => Protocol::V2,
-            Protocol::Auto => Protocol::V3,
-            protocol => protocol,
-        };
-        self.update(|state| {
-            let rounds = state.rounds(self.need);
-            rounds.ended += 1;
-            rounds.failure = result.err();
-            rounds.api_of_only_cluster = members().next().map(|_| api);
-            if is_last {
-                rounds.running = Default::default();
-            }
-        });
-        self.membership().changed.notify_waiters();
     }
 }

@@ -73,12 +73,10 @@ pub fn choose_cluster(reports: &[Report], known: &Known, has_waited: bool) -> Op
     if let [only] = large[..] {
         return Some(Chosen(Some(only)));
     }
-    let chosen = Chosen(ids.first().copied());
-    let answers = reports.iter().filter(|report| chosen.includes(report)).count();
-    match ids.len() {
-        0 if answers > 0 => Some(chosen),
-        // Half is enough for the usual pair of ports 2379 and 4001.
-        1 if 2 * answers >= reports.len() => Some(chosen),
+    match ids[..] {
+        [] if reports.iter().any(|report| Chosen(None).includes(report)) => Some(Chosen(None)),
+        // Half is enough for the usual pair of ports 2379 and 4001. A server without an id is no witness for it.
+        [only] if 2 * servers_of(only).count() >= reports.len() => Some(Chosen(Some(only))),
         _ => None,
     }
 }

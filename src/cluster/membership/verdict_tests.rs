@@ -73,7 +73,10 @@ fn a_new_client() {
         ("distant server, short deadlines", "-", "none", "none"),
         ("ports 2379 and 4001", "a4+ x", "none", "a v2"),
         ("kine", "p x x", "none", "p v3"),
-        ("one etcd and its grpc-proxy", "a5 p x", "none", "a v3"),
+        ("one etcd and its grpc-proxy", "a5 p", "none", "a v3"),
+        ("stray member beside grpc-proxies, or sidecars that refuse", "b7 p p", "none", "none"),
+        ("stray member beside one grpc-proxy", "b7 p x", "none", "none"),
+        ("real member beside grpc-proxies", "A5 p p", "none", "a v3"),
         ("all down", "x x -", "none", "none"),
         ("undecidable: a stray member and one silent server", "b7 -", "none", "b too new"),
     ];

@@ -3,14 +3,14 @@
 use std::pin::pin;
 use std::time::Instant;
 
-use super::report::no_cluster;
+use super::report::{Report, no_cluster};
 use super::state::Need;
 use super::survey::Survey;
 use crate::cluster::call::{describe_interruption, interrupted_after_failure, record_unsent};
 use crate::cluster::caller::{Caller, interruption};
 use crate::cluster::config::Protocol;
 use crate::cluster::retry::{Retries, may_be_starting};
-use crate::common::error::{Error, Result};
+use crate::common::error::{Error, Result, short_list};
 use crate::rt::clock;
 use crate::rt::future::{First, first};
 
@@ -117,10 +117,17 @@ impl Caller {
         };
         let why = describe_interruption(status, started, context);
         let survey = self.cluster.membership.state.lock().rounds(need).running.upgrade();
-        let Some(failure) = last_failure.or_else(|| survey.map(|survey| no_cluster(&survey.reports()))) else {
+        let reports = survey.map(|survey| survey.reports()).unwrap_or_default();
+        if last_failure.is_none() && reports.is_empty() {
             return Err(Error::new(status, format!("{why}; nothing was sent")));
-        };
+        }
         record_unsent(self, started);
-        Err(interrupted_after_failure(status, &why, failure))
+        let is_silent = last_failure.is_none() && reports.iter().all(Report::is_silent);
+        let error = interrupted_after_failure(status, &why, last_failure.unwrap_or_else(|| no_cluster(&reports)));
+        if !is_silent {
+            return Err(error);
+        }
+        let urls: Vec<&str> = error.list().iter().filter_map(Error::endpoint).collect();
+        Err(error.with_message(format!("{why}, while waiting for the answer of {}", short_list(&urls, ", "))))
     }
 }

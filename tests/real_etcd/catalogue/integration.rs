@@ -24,7 +24,7 @@ fn no_retry_list(set_key: &str, delete_key: &str) -> [Call; 2] {
 fn v2_no_retry_eof() {
     // The same endpoint twice, as in Go: a second attempt would be seen.
     let server = ScriptedServer::always(Reply::hang_up());
-    let client = Client::of_all(&[server.endpoint(), server.endpoint()]);
+    let client = Config::over_v2(&[server.endpoint(), server.endpoint()]).build();
     for (number, call) in no_retry_list("/setkey", "/delkey").iter().enumerate() {
         let failure = call(&client).expect_err("the connection ends without an answer");
         assert_eq!((failure.status, failure.outcome), (ETCD_ERR_IO, ETCD_MAYBE_APPLIED));
@@ -36,7 +36,7 @@ fn v2_no_retry_eof() {
 #[test]
 fn v2_no_retry_no_leader() {
     let server = ScriptedServer::always(Reply::new(503));
-    let client = Client::of_all(&[server.endpoint(), server.endpoint()]);
+    let client = Config::over_v2(&[server.endpoint(), server.endpoint()]).build();
     for (number, call) in no_retry_list("/setkey", "/delkey").iter().enumerate() {
         let failure = call(&client).expect_err("no leader");
         assert_eq!((failure.status, failure.http_status), (ETCD_ERR_NO_LEADER, 503));

@@ -28,7 +28,7 @@ fn v2_keys_url_helper() {
         ("a trailing slash", "https://example.com/foo", "/bar", "/baz/", "https://example.com/foo/bar/baz/"),
     ];
     for (name, endpoint, prefix, key, url) in cases {
-        let config = Config::new(&[endpoint.to_owned()]).keys_prefix(prefix);
+        let config = Config::over_v2(&[endpoint.to_owned()]).keys_prefix(prefix);
         let asked = if endpoint.starts_with("https:") { through_a_tunnel(config, key) } else { by_proxy(config, key) };
         assert_eq!(asked, url, "{name}");
     }

@@ -18,13 +18,13 @@ pub(crate) fn indexed(http_status: u16, index: &str, body: &str) -> Reply {
 /// What a call makes of an answer.
 pub(crate) fn of_answer<T>(reply: Reply, call: impl FnOnce(&Client) -> T) -> T {
     let server = ScriptedServer::always(reply);
-    call(&Client::of(&server.endpoint()))
+    call(&Client::over_v2(&server.endpoint()))
 }
 
 /// The one request that a call sends to a server below `prefix`, without the question for the version before a first refresh.
 pub(crate) fn sent_below(prefix: &str, call: impl FnOnce(&Client) -> Answer) -> Request {
     let server = ScriptedServer::always(accepted());
-    let client = Config::new(&[server.endpoint()]).keys_prefix(prefix).build();
+    let client = Config::over_v2(&[server.endpoint()]).keys_prefix(prefix).build();
     call(&client).expect("accepted");
     let requests: Vec<_> = server.requests().into_iter().filter(|request| request.target != "/version").collect();
     <[Request; 1]>::try_from(requests).expect("one request")[0].clone()

@@ -310,6 +310,9 @@ fn min_expire_time() {
         assert_eq!(etcd_set_options_set_ttl_ms(options, i64::MAX), ETCD_ERR_INVALID_ARGUMENT);
         etcd_set_options_free(options);
     }
+    if crate::space::skips_over_v3("only v2 takes a query in an endpoint") {
+        return;
+    }
     let space = Space::shared();
     let query = format!("ttl={}", i64::MAX / 1_000_000_000 + 1);
     let set = space.client_with(&query).set(&space.key("foo"), "Y").expect("the server takes it");

@@ -32,7 +32,7 @@ fn wait_action() {
     ];
     for (options, query) in cases {
         let server = ScriptedServer::always(event());
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         client.watch("/foo/bar", &options).expect("a watcher").next_within(PATIENCE_MS).expect(query);
         let request = server.requests().remove(0);
         assert_eq!((request.method.as_str(), request.target), ("GET", format!("/v2/keys/foo/bar?{query}")));
@@ -69,7 +69,7 @@ fn http_watcher_next_fail() {
     ];
     for (name, reply, status, api_code) in cases {
         let server = ScriptedServer::sequence(vec![reply, event()]);
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         let options = Watch { after_index: 18, recursive: true, ..AS_GO };
         let watcher = client.watch("/foo", &options).expect("a watcher");
         let failure = watcher.next_within(PATIENCE_MS).expect_err(name);
@@ -93,14 +93,14 @@ fn http_keys_api_watcher_action() {
     ];
     for (name, options, query) in cases {
         let server = ScriptedServer::always(event());
-        let client = Client::of(&server.endpoint());
+        let client = Client::over_v2(&server.endpoint());
         let watcher = client.watch("/foo/bar", &options).expect("a watcher");
         watcher.next_within(PATIENCE_MS).expect(name);
         assert_eq!(server.requests()[0].query(), query, "{name}");
     }
     // No options at all are the default ones.
     let server = ScriptedServer::always(event());
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     let mut watcher = null_mut();
     // SAFETY: the client is alive, the watcher is freed once.
     unsafe {
