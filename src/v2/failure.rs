@@ -113,7 +113,7 @@ pub fn server_failure(response: &HttpResponse, target: &Target) -> Error {
         None if response.body.is_empty() => String::new(),
         None => format!(": {}", excerpt(&response.body)),
     };
-    let no_leader = is_no_leader(response.http_status, server.as_ref());
+    let no_leader = is_no_leader(response, server.as_ref());
     let status = if no_leader { Status::NoLeader } else { Status::HttpStatus };
     let trouble = match no_leader {
         true => format!("has no leader (HTTP {} {reason}){detail}", response.http_status),
@@ -127,15 +127,15 @@ pub fn server_failure(response: &HttpResponse, target: &Target) -> Error {
     }
 }
 
-fn is_no_leader(http_status: u16, server: Option<&ServerError>) -> bool {
+fn is_no_leader(response: &HttpResponse, server: Option<&ServerError>) -> bool {
     match server {
         Some(server) if server.code == api_code::LEADER_ELECT => true,
         Some(server) => {
             let text = format!("{} {}", server.message, server.cause).to_ascii_lowercase();
             text.contains("no leader") || text.contains("during election")
         }
-        // etcd sends a bare 503 only while it has no leader.
-        None => http_status == 503,
+        // etcd sends a bare 503 only while it has no leader. A page of text is a proxy's own.
+        None => response.http_status == 503 && response.body.trim_ascii().is_empty(),
     }
 }
 
@@ -222,6 +222,7 @@ mod tests {
                 Status::HttpStatus,
             ),
             (502, "bad gateway", Status::HttpStatus),
+            (503, "<html><body><h1>503 Service Unavailable</h1></body></html>", Status::HttpStatus),
             (503, r#"{"message":"httpproxy: zero endpoints currently available"}"#, Status::HttpStatus),
         ];
         for (http_status, body, status) in cases {

@@ -33,10 +33,6 @@ func (c *cluster) translate(ctx context.Context, err error) error {
 		return ErrNoLeaderEndpoint
 	case etcd.ErrInvalidResponse, etcd.ErrAPINotServed:
 		return ErrInvalidJSON
-	case etcd.ErrCluster:
-		if isNotEtcd(failure) {
-			return ErrInvalidJSON
-		}
 	case etcd.ErrEmptyBody:
 		return ErrEmptyBody
 	case etcd.ErrCanceled:
@@ -73,16 +69,6 @@ func awaitPassedDeadline(ctx context.Context) {
 	if deadline, ok := ctx.Deadline(); ok && ctx.Done() != nil && time.Until(deadline) <= 0 {
 		<-ctx.Done()
 	}
-}
-
-// Says whether every endpoint has answered a new client, and none as etcd does.
-func isNotEtcd(failure *etcd.Error) bool {
-	for _, attempt := range attemptsOf(failure) {
-		if attempt.Status != etcd.ErrInvalidResponse || attempt.HTTPStatus == 0 {
-			return false
-		}
-	}
-	return true
 }
 
 // Says whether the endpoints have failed, and not the call itself.

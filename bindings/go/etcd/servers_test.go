@@ -28,6 +28,7 @@ func recordingServer(t *testing.T) (url string, requests <-chan *http.Request) {
 const getResponse = `{"action":"get","node":{"key":"/a","value":""}}`
 
 func answerGet(response http.ResponseWriter) {
+	response.Header().Set("X-Etcd-Cluster-Id", "1")
 	response.Header().Set("X-Etcd-Index", "1")
 	io.WriteString(response, getResponse)
 }
@@ -38,6 +39,9 @@ func serverThatAnswersNoWrite(t *testing.T) (url string, writes *atomic.Int32) {
 	server := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
 		if request.Method == http.MethodGet {
 			answerGet(response)
+			return
+		}
+		if request.Method == "PRI" { // a new client also tries HTTP/2
 			return
 		}
 		io.Copy(io.Discard, request.Body)

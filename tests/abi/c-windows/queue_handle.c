@@ -76,7 +76,7 @@ int main(void)
     test_server server;
     etcd_client *client;
     server_answer(&server, ANSWER);
-    client = client_with_timeout(server.url, 30000);
+    client = client_over_v2(server.url, 30000);
     signalled_while_callbacks_wait(client);
     wakes_who_waits(client);
     CHECK(called == 3, "three callbacks in all (%d): the fourth was freed with its queue", called);

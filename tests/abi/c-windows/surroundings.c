@@ -10,7 +10,7 @@ static etcd_error *error;
 /* The status of a get at one endpoint, of the endpoint itself where it stands in a cluster error; its message is copied. */
 static etcd_status get_from(const char *endpoint, char *message, size_t size)
 {
-    etcd_client *client = client_with_timeout(endpoint, 10000);
+    etcd_client *client = client_over_v2(endpoint, 10000);
     etcd_status status = etcd_keys_get(client, NULL, "/a", NULL, NULL, &error);
     const etcd_error *cause = etcd_error_list_len(error) > 0 ? etcd_error_list_get(error, 0) : error;
     const char *text = etcd_error_message(cause);

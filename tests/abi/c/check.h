@@ -100,15 +100,27 @@ static inline etcd_client *test_client(void)
 }
 
 /* A client of one URL, whose calls with a NULL context take no longer than request_timeout_ms. */
-static inline etcd_client *client_with_timeout(const char *url, int64_t request_timeout_ms)
+static inline etcd_client *client_with_protocol(const char *url, int64_t request_timeout_ms, etcd_protocol protocol)
 {
     etcd_config *config = etcd_config_new();
     etcd_client *client = NULL;
     if (etcd_config_add_endpoint(config, url) != ETCD_OK) bail_out("an endpoint is refused");
     if (etcd_config_set_request_timeout_ms(config, request_timeout_ms) != ETCD_OK) bail_out("a request timeout is refused");
+    if (etcd_config_set_protocol(config, protocol) != ETCD_OK) bail_out("a protocol is refused");
     if (etcd_client_new(config, &client, NULL) != ETCD_OK) bail_out("no client");
     etcd_config_free(config);
     return client;
+}
+
+static inline etcd_client *client_with_timeout(const char *url, int64_t request_timeout_ms)
+{
+    return client_with_protocol(url, request_timeout_ms, ETCD_PROTOCOL_AUTO);
+}
+
+/* For a test's own server, which does not answer the questions by which a client finds its protocol. */
+static inline etcd_client *client_over_v2(const char *url, int64_t request_timeout_ms)
+{
+    return client_with_protocol(url, request_timeout_ms, ETCD_PROTOCOL_V2);
 }
 
 static inline etcd_client *client_of(const char *url)

@@ -99,7 +99,7 @@ static void test_unanswered_write(void)
     etcd_client *client;
 
     server_answer(&server, "");
-    client = client_with_timeout(server.url, 1000);
+    client = client_over_v2(server.url, 1000);
     CHECK_STATUS(ETCD_ERR_DEADLINE_EXCEEDED, etcd_keys_set(client, NULL, "/a", "1", ETCD_STRLEN, NULL, NULL, &error), NULL, "set without an answer");
     check_outcome(ETCD_MAYBE_APPLIED, "what was sent and not answered");
     drop_error();
@@ -189,7 +189,7 @@ static void test_server_error(void)
     const etcd_error *entry;
 
     server_answer(&server, answer);
-    client = client_of(server.url);
+    client = client_over_v2(server.url, PATIENCE_MS);
     CHECK(etcd_keys_create(client, NULL, "/a", "1", ETCD_STRLEN, NULL, &error) != ETCD_OK, "create answered with 500");
     check_outcome(ETCD_MAYBE_APPLIED, "it may be committed later");
     entry = etcd_error_list_len(error) > 0 ? etcd_error_list_get(error, 0) : error;

@@ -173,7 +173,7 @@ static void test_sigpipe(void)
     signal(SIGPIPE, SIG_DFL);
     /* The server says that the connection stays open, and closes it: the next request meets a dead one. */
     server_answer(&server, answer);
-    client = client_of(server.url);
+    client = client_over_v2(server.url, PATIENCE_MS);
     for (round = 0; round < 20; round++) (void)etcd_keys_set(client, NULL, "/a", "1", ETCD_STRLEN, NULL, NULL, NULL);
     CHECK(1, "a connection that is dead before the write ends no program");
     etcd_client_free(client);
@@ -181,7 +181,7 @@ static void test_sigpipe(void)
 
     server_hang(&server);
     if (pthread_create(&thread, NULL, hang_up, &server) != 0) bail_out("no thread");
-    client = client_of(server.url);
+    client = client_over_v2(server.url, PATIENCE_MS);
     for (round = 0; round < sent_away; round++) {
         etcd_status status = etcd_keys_create(client, NULL, "/a", large, length, NULL, &error);
         if (status != ETCD_ERR_IO) printf("# %s\n", etcd_error_message(error));
