@@ -36,6 +36,7 @@ static void test_messages(void)
     server_bind(&refused);
     (void)etcd_config_add_endpoint(config, refused.url);
     (void)etcd_config_set_credentials(config, "user", "secret");
+    (void)etcd_config_set_protocol(config, ETCD_PROTOCOL_V2);
     /* Under valgrind, a first request can take longer than the default. */
     (void)etcd_config_set_request_timeout_ms(config, 60000);
     CHECK(etcd_config_set_log(config, ETCD_LOG_DEBUG, record, &seen, count_drop) == ETCD_OK, "a log callback");
