@@ -150,17 +150,19 @@ pub(super) fn record(caller: &Caller, call_log: &CallLog, started: Instant, has_
 }
 
 /// Records a call that has failed for want of a verdict. The survey counts as its one attempt.
-pub(super) fn record_unsent(caller: &Caller, started: Instant) {
+pub(super) fn record_unsent(caller: &Caller, started: Instant, error: &Error) {
     if caller.batch_progress.is_some() {
         return;
     }
-    let call = CallRecord { duration: clock::since(started), attempts: 1, failovers: 0, has_failed: true };
+    let attempts = u32::try_from(error.list().len().max(1)).unwrap_or(u32::MAX);
+    let call =
+        CallRecord { duration: clock::since(started), attempts: attempts.into(), failovers: 0, has_failed: true };
     match &caller.tally {
         Some(tally) => _ = tally.add(call),
         None => caller.cluster.metrics.record_call(caller.operation(), &call),
     }
     if let Some(trace) = &caller.trace {
-        trace.record(1, None);
+        trace.record(attempts, None);
     }
 }
 

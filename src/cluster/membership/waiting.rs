@@ -113,7 +113,7 @@ impl Caller {
         let ended = first(pin!(interrupted), pin!(waiting)).await;
         let status = match ended {
             First::Left(status) => status,
-            First::Right(result) => return result.inspect_err(|_| record_unsent(self, started)),
+            First::Right(result) => return result.inspect_err(|error| record_unsent(self, started, error)),
         };
         let why = describe_interruption(status, started, context);
         let survey = self.cluster.membership.state.lock().rounds(need).running.upgrade();
@@ -121,9 +121,9 @@ impl Caller {
         if last_failure.is_none() && reports.is_empty() {
             return Err(Error::new(status, format!("{why}; nothing was sent")));
         }
-        record_unsent(self, started);
         let is_silent = last_failure.is_none() && reports.iter().all(Report::is_silent);
         let error = interrupted_after_failure(status, &why, last_failure.unwrap_or_else(|| no_cluster(&reports)));
+        record_unsent(self, started, &error);
         if !is_silent {
             return Err(error);
         }

@@ -3,12 +3,13 @@
 //! A `TlsProbe` checks whether a port that does not respond to plain HTTP speaks TLS. Some servers, including etcd,
 //! just close the connection, which gives the user no hint that the scheme is wrong.
 
-use std::collections::HashSet;
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use rustls::pki_types::ServerName;
 use rustls::{ClientConfig, InvalidMessage, RootCertStore};
+use tokio::sync::OnceCell;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
@@ -149,20 +150,19 @@ fn probe_config() -> Option<ClientConfig> {
 /// Short, because the probe only improves an error message and the call waits for it.
 const PROBE_TIMEOUT: Duration = Duration::from_millis(300);
 
-/// The origins that this client has probed and need not probe again.
+/// The origins that this client is probing, or has found to be plain.
 #[derive(Default)]
-pub struct TlsProbe(Mutex<HashSet<Origin>>);
+pub struct TlsProbe(Mutex<HashMap<Origin, Arc<OnceCell<bool>>>>);
 
 impl TlsProbe {
-    /// Tries a handshake and discards the connection. Returns false if the response is not TLS or the origin is already
-    /// recorded.
+    /// Tries a handshake and discards the connection. Calls that have failed together share one.
     pub async fn speaks_tls<E>(&self, origin: &Origin, connect: impl Future<Output = Result<Transport, E>>) -> bool {
-        if self.0.lock().contains(origin) {
-            return false;
-        }
-        let speaks = clock::timeout(PROBE_TIMEOUT, responds_with_tls(connect)).await.unwrap_or(false);
-        if !speaks {
-            self.0.lock().insert(origin.clone());
+        let finding = self.0.lock().entry(origin.clone()).or_default().clone();
+        let probe = || async { clock::timeout(PROBE_TIMEOUT, responds_with_tls(connect)).await.unwrap_or(false) };
+        let speaks = *finding.get_or_init(probe).await;
+        if speaks {
+            // The operator may turn TLS off.
+            self.0.lock().remove(origin);
         }
         speaks
     }

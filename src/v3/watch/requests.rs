@@ -53,8 +53,9 @@ pub fn empty_probe(watch_id: i64, key: Bytes) -> WatchRequest {
 }
 
 /// Like `empty_probe`. Newer servers refuse its revision before they look at the user, and so log nothing about that.
+/// It leaves the id to the server, because kine 0.13 does not answer a watch that names one.
 pub fn anonymous_probe(key: Bytes) -> WatchRequest {
-    let create = WatchCreateRequest { range_end: key.clone(), start_revision: -1, ..probe_request(FIRST_ID, key) };
+    let create = WatchCreateRequest { range_end: key.clone(), start_revision: -1, ..probe_request(0, key) };
     request(RequestUnion::CreateRequest(create))
 }
 

@@ -347,9 +347,9 @@ fn a_cluster_that_is_rebuilt_without_3_6_at_the_same_addresses_gets_writes_over_
     let failure = client.set("/k", "v").expect_err("no write over v2");
     assert!(failure.message.contains("would crash"), "{failure:?}");
 
-    let rebuilt = EtcdServer::start();
-    for relay in &relays {
-        relay.route_to(rebuilt.endpoint());
+    let rebuilt = EtcdCluster::start(2);
+    for (relay, member) in relays.iter().zip(rebuilt.members()) {
+        relay.route_to(member.endpoint());
         relay.cut();
     }
     assert_eq!(client.get("/k").expect_err("the new store is empty").api_code, 100);

@@ -138,6 +138,7 @@ schedules! {
     each_move_to_another_address_opens_64_connections,
     an_abandoned_snapshot_blocks_a_shared_link,
     a_first_write_leaves_its_server_while_the_others_vote,
+    calls_that_fail_together_each_probe_for_tls,
     a_write_with_a_receipt_outlasts_an_overloaded_cluster,
     a_scan_finds_fewer_keys_in_a_rebuilt_cluster,
     a_call_begins_while_its_only_endpoint_is_frozen,

@@ -84,6 +84,8 @@ int main(int argc, char **argv)
     memset(value, 'x', value_len);
 
     etcd_config *config = etcd_config_new();
+    /* The gets of Go's client, with which the rows compare, are local too. */
+    etcd_config_set_quorum_reads(config, 0);
     if (*argv[3] != '\0') etcd_config_set_credentials(config, argv[3], argv[4]);
     for (int i = 5; i < argc; i++) etcd_config_add_endpoint(config, argv[i]);
     etcd_status status = etcd_client_new(config, &client, &error);
