@@ -25,6 +25,9 @@ use crate::rt::clock;
 use crate::rt::clock::Timeout;
 use crate::rt::future::{BoxFuture, boxed_cold};
 
+/// Asks whether the server of a late attempt is alive.
+type AliveCheck<'a> = BoxFuture<'a, (VisitNumber, Result<()>)>;
+
 /// How an attempt failed. This decides whether the call may be retried at the next endpoint.
 #[derive(Debug, Clone)]
 pub enum Failed {
@@ -115,7 +118,7 @@ pub(super) async fn run_attempts<A: Attempt>(
     let check_alive = |number: VisitNumber, endpoint: Arc<Endpoint>, timeout: Duration| {
         boxed_cold(move || async move { (number, attempt.is_alive(&endpoint, timeout).await) })
     };
-    let mut alive_check: Option<(VisitNumber, BoxFuture<'_, (VisitNumber, Result<()>)>)> = None;
+    let mut alive_check: Option<(VisitNumber, AliveCheck<'_>)> = None;
     let mut next_attempt = failover.next_attempt();
     loop {
         if let Some(next) = next_attempt.take() {
