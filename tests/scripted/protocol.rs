@@ -159,13 +159,19 @@ fn a_415_of_grpc_means_that_v2_is_not_served() {
 #[test]
 fn an_answer_of_a_proxy_chooses_nothing_and_names_the_setting() {
     let its_own_404 = Reply::new(404).body("<html>Not Found</html>");
-    for reply in
-        [Reply::new(502), Reply::hang_up(), Reply::new(401), Reply::new(403), its_own_404, Reply::json(200, "{}")]
-    {
+    let cases = [
+        (Reply::new(502), ETCD_ERR_CLUSTER),
+        (Reply::hang_up(), ETCD_ERR_CLUSTER),
+        (Reply::new(401), ETCD_ERR_INVALID_RESPONSE),
+        (Reply::new(403), ETCD_ERR_INVALID_RESPONSE),
+        (its_own_404, ETCD_ERR_INVALID_RESPONSE),
+        (Reply::json(200, "{}"), ETCD_ERR_INVALID_RESPONSE),
+    ];
+    for (reply, status) in cases {
         let server = ScriptedServer::always(reply).hearing_id_queries();
         let client = Config::new(&[server.endpoint()]).credentials("ann", "hush").build();
         let failure = client.create("/k", "v").expect_err("no evidence");
-        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED), "{failure:?}");
+        assert_eq!((failure.status, failure.outcome), (status, ETCD_NOT_APPLIED), "{failure:?}");
         assert!(failure.message.contains("etcd_config_set_protocol"), "{failure:?}");
         assert_eq!(client.protocol(), ETCD_PROTOCOL_AUTO);
         assert!(
