@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use super::endpoint::Endpoint;
 use super::given::Given;
+pub use super::membership::protocol::Protocol;
 use super::origins::{self, Origins};
 use super::trace::Hook;
 use crate::common::error::{Error, Result};
@@ -33,15 +34,6 @@ pub const MIRROR_AGES: RangeInclusive<Duration> = Duration::from_secs(5)..=Durat
 
 /// The argument that an error about the client's certificate or key names.
 pub const CLIENT_CERTIFICATE: &str = "client certificate";
-
-/// The values match the C API.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum Protocol {
-    #[default]
-    Auto = 0,
-    V2 = 2,
-    V3 = 3,
-}
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum SelectionMode {

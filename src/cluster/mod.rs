@@ -146,7 +146,7 @@ impl Cluster {
             starts_over_v2: Starts::default(),
             starts_over_v3: Starts::default(),
             state_log: StateLog::default(),
-            membership: Membership::new(&config),
+            membership: Membership::new(config.cluster_id, config.protocol),
             connector: Connector::new(proxies, dialer, config.headers.clone(), tls, metrics.clone()),
             metrics,
             secrets,

@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use super::report::{Report, no_cluster};
+use super::failure::no_cluster;
+use super::report::Report;
 use super::state::{Facts, Need, State};
 use super::survey::Survey;
 use super::verdict::{Api, Chosen, FIRST_WITHOUT_V2, distinct_ids};
@@ -151,7 +152,7 @@ impl Survey {
             rounds.failure = result.err();
             rounds.api_of_only_cluster = members().next().map(|_| api);
             if is_last {
-                rounds.running = Default::default();
+                rounds.running = None;
             }
         });
         self.membership().changed.notify_waiters();

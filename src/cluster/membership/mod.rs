@@ -8,13 +8,17 @@
 //!
 //! Main types: `Membership` (the verdicts, a field of `Cluster`) and `Report`.
 //!
-//! Start reading at `verdict.rs`, which has the rules. `survey.rs` gathers the reports from `servers.rs`, and `conclusion.rs`
-//! keeps the verdicts in `state.rs`, for which `waiting.rs` lets calls wait. `second_store.rs` looks at the other members
-//! before v3 is chosen, and `connection_check.rs` at each new connection. `releases.rs` knows whether all members can take
-//! a batch. The requests for all this come from `cluster/probe.rs`.
+//! Start reading at `verdict.rs`, which has the rules. `survey.rs` gathers the reports from `servers.rs`, and
+//! `conclusion.rs` keeps the verdicts in `state.rs`, for which `waiting.rs` lets calls wait, or fail by `failure.rs`.
+//! `second_store.rs` looks at the other members before v3 is chosen, and `connection_check.rs` at each new connection.
+//! `release_survey.rs` finds out whether all members can take a batch. The requests for all this come from
+//! `cluster/probe.rs`.
 
 mod conclusion;
 mod connection_check;
+mod failure;
+pub mod protocol;
+mod release_survey;
 pub mod releases;
 pub mod report;
 mod second_store;

@@ -8,6 +8,7 @@
 use std::time::Duration;
 
 use super::report::Report;
+use super::state::SeenStore;
 use crate::cluster::caller::Caller;
 use crate::cluster::member_check::ALIVE_TIMEOUT;
 use crate::cluster::probe::{OtherMember, OtherMembers, V2Store};
@@ -20,14 +21,7 @@ use crate::rt::future::{first_success, join_bounded};
 
 const TIME_FOR_MEMBER: Duration = Duration::from_secs(1);
 
-#[derive(Clone)]
-pub struct SeenStore {
-    member_id: u64,
-    /// Names the member in a message.
-    description: String,
-}
-
-pub struct Found {
+pub(super) struct Found {
     pub has_v2: bool,
     pub in_use: Option<SeenStore>,
 }

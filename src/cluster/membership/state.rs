@@ -6,10 +6,9 @@ use std::sync::{Arc, Weak};
 
 use tokio::sync::Notify;
 
-use super::second_store::SeenStore;
-use super::survey::Survey;
+use super::protocol::Protocol;
+use super::report::Report;
 use super::verdict::Known;
-use crate::cluster::config::{Config, Protocol};
 use crate::common::error::Error;
 use crate::common::mutex::Mutex;
 use crate::net::cluster_id::{ClusterId, SharedClusterId};
@@ -56,14 +55,33 @@ pub struct Facts {
     pub health_may_crash_member: bool,
 }
 
+/// A v2 store in use, at a member that is no endpoint.
+#[derive(Clone)]
+pub(super) struct SeenStore {
+    pub member_id: u64,
+    /// Names the member in a message.
+    pub description: String,
+}
+
+/// What a call that gives up can see of a survey.
+pub(super) trait Reporting: Send + Sync {
+    fn reports(&self) -> Vec<Report>;
+}
+
 #[derive(Default)]
 pub(super) struct Rounds {
-    pub running: Weak<Survey>,
+    pub running: Option<Weak<dyn Reporting>>,
     pub ended: u64,
     /// Why the last one has had no verdict.
     pub failure: Option<Error>,
     /// The API that has answered in the last one, unless several clusters have.
     pub api_of_only_cluster: Option<Protocol>,
+}
+
+impl Rounds {
+    pub fn is_running(&self) -> bool {
+        self.running.as_ref().is_some_and(|survey| survey.strong_count() > 0)
+    }
 }
 
 impl State {
@@ -73,15 +91,15 @@ impl State {
 }
 
 impl Membership {
-    pub fn new(config: &Config) -> Membership {
+    pub fn new(cluster_id: Option<ClusterId>, protocol: Protocol) -> Membership {
         let id = SharedClusterId::default();
-        if let Some(named) = config.cluster_id {
+        if let Some(named) = cluster_id {
             id.set(named);
         }
         Membership {
             id,
-            is_named: config.cluster_id.is_some(),
-            protocol: AtomicU8::new(config.protocol as u8),
+            is_named: cluster_id.is_some(),
+            protocol: AtomicU8::new(protocol as u8),
             has_cluster: AtomicBool::new(false),
             has_protocol: AtomicBool::new(false),
             state: Mutex::default(),
@@ -134,7 +152,7 @@ impl Membership {
         state.generation += 1;
         state.facts = Facts::default();
         for need in [Need::Cluster, Need::Protocol] {
-            state.rounds(need).running = Weak::new();
+            state.rounds(need).running = None;
             self.set_has(need, false);
         }
     }

@@ -9,9 +9,10 @@ use std::sync::Arc;
 use std::task::Poll;
 use std::time::Duration;
 
-use super::report::{Report, blame_header_timeout, no_cluster, no_protocol};
+use super::failure::{blame_header_timeout, no_cluster, no_protocol};
+use super::report::Report;
 use super::servers::Servers;
-use super::state::{Membership, Need, State};
+use super::state::{Membership, Need, Reporting, State};
 use super::verdict::{Chosen, choose_cluster, choose_protocol};
 use crate::cluster::caller::Caller;
 use crate::cluster::config::Protocol;
@@ -45,7 +46,7 @@ impl Survey {
         }
         let poison = caller.cluster.poison.clone();
         let survey = Arc::new(Survey { caller, need, generation: state.generation, endpoints });
-        state.rounds(need).running = Arc::downgrade(&survey);
+        state.rounds(need).running = Some(Arc::<Survey>::downgrade(&survey));
         rt::spawn(poison.guard(async move {
             // The judging is polled after the questions, and so sees each answer without a wakeup of its own.
             first(pin!(survey.ask()), pin!(survey.judge())).await;
@@ -76,22 +77,6 @@ impl Survey {
             }
             first(changed, asking.as_mut()).await;
         }
-    }
-
-    pub fn reports(&self) -> Vec<Report> {
-        let own = self.membership().id();
-        let mut reports = Vec::new();
-        for servers in &self.endpoints {
-            // An address from a sync, such as localhost, may lead to an unrelated cluster from here.
-            let advertised_by = servers.endpoint.cluster();
-            let counts = |report: &Report| advertised_by.is_none() || [None, advertised_by, own].contains(&report.id);
-            reports.extend(servers.reports().into_iter().filter(counts));
-        }
-        // A learner tells no id, but may be all that the application has given.
-        if let [only] = &mut reports[..] {
-            only.has_answered |= only.serves_v3;
-        }
-        reports
     }
 
     async fn until(&self, holds: impl Fn(&[Report]) -> bool) {
@@ -164,5 +149,23 @@ impl Survey {
             }
             return self.end_round(&reports, Some(cluster), result, true);
         }
+    }
+}
+
+impl Reporting for Survey {
+    fn reports(&self) -> Vec<Report> {
+        let own = self.membership().id();
+        let mut reports = Vec::new();
+        for servers in &self.endpoints {
+            // An address from a sync, such as localhost, may lead to an unrelated cluster from here.
+            let advertised_by = servers.endpoint.cluster();
+            let counts = |report: &Report| advertised_by.is_none() || [None, advertised_by, own].contains(&report.id);
+            reports.extend(servers.reports().into_iter().filter(counts));
+        }
+        // A learner tells no id, but may be all that the application has given.
+        if let [only] = &mut reports[..] {
+            only.has_answered |= only.serves_v3;
+        }
+        reports
     }
 }

@@ -5,8 +5,8 @@
 
 use std::sync::Arc;
 
+use super::protocol::Protocol;
 use super::report::Report;
-use crate::cluster::config::Protocol;
 use crate::net::cluster_id::ClusterId;
 use crate::types::maintenance::Release;
 

@@ -1,9 +1,11 @@
 //! Lets a call wait for a verdict. Its deadline ends only that wait, and not the survey.
 
 use std::pin::pin;
+use std::sync::Weak;
 use std::time::Instant;
 
-use super::report::{Report, no_cluster};
+use super::failure::no_cluster;
+use super::report::Report;
 use super::state::Need;
 use super::survey::Survey;
 use crate::cluster::call::{describe_interruption, interrupted_after_failure, record_unsent};
@@ -19,7 +21,7 @@ impl Caller {
     pub async fn verdict(&self, need: Need) -> Result<()> {
         let membership = &self.cluster.membership;
         // Without a thread, a round may have stood still for long, so the failure of one that is running does not count.
-        let mut is_stale = membership.state.lock().rounds(need).running.strong_count() > 0;
+        let mut is_stale = membership.state.lock().rounds(need).is_running();
         while !membership.has(need) {
             let failure = self.next_round(need).await.filter(|_| !membership.has(need));
             if let (false, Some(error)) = (std::mem::take(&mut is_stale), failure) {
@@ -40,7 +42,7 @@ impl Caller {
                 if state.rounds(need).ended > ended {
                     return state.rounds(need).failure.clone();
                 }
-                if state.rounds(need).running.strong_count() == 0 {
+                if !state.rounds(need).is_running() {
                     Survey::start(self.unbounded(), need, &mut state);
                 }
             }
@@ -116,7 +118,7 @@ impl Caller {
             First::Right(result) => return result.inspect_err(|error| record_unsent(self, started, error)),
         };
         let why = describe_interruption(status, started, context);
-        let survey = self.cluster.membership.state.lock().rounds(need).running.upgrade();
+        let survey = self.cluster.membership.state.lock().rounds(need).running.as_ref().and_then(Weak::upgrade);
         let reports = survey.map(|survey| survey.reports()).unwrap_or_default();
         if last_failure.is_none() && reports.is_empty() {
             return Err(Error::new(status, format!("{why}; nothing was sent")));

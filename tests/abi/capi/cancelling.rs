@@ -151,7 +151,7 @@ fn a_call_ends_with_any_of_its_contexts_ancestors() {
 #[test]
 fn a_cancellation_after_the_answer_changes_nothing_but_the_next_call() {
     let server = ScriptedServer::always(Reply::etcd(200, 1, BODY));
-    let (client, context) = (Client::of(&server.endpoint()), Context::with_timeout_ms(60_000));
+    let (client, context) = (Client::over_v2(&server.endpoint()), Context::with_timeout_ms(60_000));
     let got = client.get_with(Some(&context), "/a", &Get::default()).expect("an answer");
     context.cancel();
     context.cancel();

@@ -17,7 +17,7 @@ const BODY: &str = r#"{"action":"get","node":{"key":"/a","value":"one"}}"#;
 #[test]
 fn after_a_close_every_call_is_refused_and_nothing_is_sent() {
     let server = ScriptedServer::always(Reply::etcd(200, 1, BODY));
-    let client = Client::of(&server.endpoint());
+    let client = Client::over_v2(&server.endpoint());
     client.get("/a").expect("before the close");
     client.close(0).expect("closed");
     server.wait_for_ended(1);

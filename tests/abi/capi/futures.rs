@@ -28,7 +28,7 @@ fn stalled() -> ScriptedServer {
 }
 
 fn patient(server: &ScriptedServer) -> Client {
-    Config::new(&[server.endpoint()]).request_timeout_ms(60_000).build()
+    Config::over_v2(&[server.endpoint()]).request_timeout_ms(60_000).build()
 }
 
 #[test]

@@ -73,7 +73,7 @@ fn a_call_over_tls_starts_no_thread() {
         let authority = Authority::new("tests");
         let config = authority.server(&LOCAL_NAMES).server_config(None);
         let server = RawServer::tls(config, |_, mut stream| answer_all(&mut stream));
-        let client = Config::new(&[]).endpoints(&[server.https()]).ca_pem(authority.pem()).build();
+        let client = Config::over_v2(&[]).endpoints(&[server.https()]).ca_pem(authority.pem()).build();
         client.get("/a").expect("answered");
         // The server has one for accepting and one for the connection, and both wait.
         let before = threads();
