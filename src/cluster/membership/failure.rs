@@ -23,7 +23,7 @@ pub(super) fn no_cluster(reports: &[Report]) -> Error {
     if reports.iter().all(|report| report.id.is_none()) {
         // The addresses of a name are one endpoint to the application.
         list.dedup_by(|one, other| one.endpoint() == other.endpoint());
-        let is_not_etcd = |error: &Error| error.status() == Status::InvalidResponse;
+        let is_not_etcd = |error: &Error| error.status() == Status::InvalidResponse && error.http_status() != 0;
         return match list.first() {
             Some(first) if list.iter().all(is_not_etcd) => first.clone().with_list(list),
             _ => cluster_unavailable(list),
