@@ -149,7 +149,7 @@ pub(super) fn record(caller: &Caller, call_log: &CallLog, started: Instant, has_
     }
 }
 
-/// Records a call that has failed for want of a verdict. The survey counts as its one attempt.
+/// Records a call that has failed for want of a verdict. Each server in its error counts as an attempt.
 pub(super) fn record_unsent(caller: &Caller, started: Instant, error: &Error) {
     if caller.batch_progress.is_some() {
         return;
