@@ -65,7 +65,6 @@ impl Questions<'_> {
         }
     }
 
-    /// A client that keeps to v2 needs the id of a server without it only if v2 would harm that one.
     async fn ask_for_v2(&self) -> Result<()> {
         let asking_for_release = async {
             let has_response = self.ask_for_release().await.is_ok();
@@ -76,6 +75,10 @@ impl Questions<'_> {
         let (listed, ()) = join(self.ask_for_members(), asking_for_release).await;
         if self.report.lock().release >= Some(FIRST_WITHOUT_V2) {
             return self.ask_over_grpc().await;
+        }
+        // The verdict holds for native calls too, and a server without v2 tells its id only over gRPC.
+        if self.report.lock().serves_v2 == Some(false) {
+            _ = self.ask_on_new_channel().await;
         }
         let is_answer = |error: &Error| matches!(error.status(), Status::ApiNotServed | Status::InvalidResponse);
         match listed {

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
+use super::probes::wants_login;
 use super::refusal_code::RefusalCode;
 use super::txn_survey::Keys;
 use super::wire::messages::compare::{CompareResult, CompareTarget, TargetUnion};
@@ -61,7 +62,8 @@ impl EndpointAttempt<'_> {
         let check = TxnRequest { failure: never_run, ..TxnRequest::default() };
         let answer = match self.send_auxiliary::<TxnResponse>(method::TXN, &check).await {
             Ok(_) => Answer::Yes(asked_at),
-            Err(AttemptError::Refused(_)) => Answer::No,
+            Err(AttemptError::Refused(refusal)) if wants_login(&refusal) => Answer::No,
+            Err(AttemptError::Refused(_)) => return Ok(true),
             Err(attempt_error) => return Err(attempt_error),
         };
         *last_answer.lock() = Some(answer);

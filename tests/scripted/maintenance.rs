@@ -118,7 +118,9 @@ fn a_change_of_members_reports_its_outcome_and_is_sent_once() {
         ),
         (GrpcReply::head().close(), (ETCD_ERR_IO, 0, ETCD_MAYBE_APPLIED)),
     ] {
-        let (first, second) = (ScriptedGrpc::always(answer), ScriptedGrpc::always(reply(())));
+        let first =
+            ScriptedGrpc::by(move |call| if call.method.ends_with("/Watch") { reply(()) } else { answer.clone() });
+        let second = ScriptedGrpc::always(reply(()));
         let client = || client(&[first.endpoint(), second.endpoint()]);
         for result in [client().members_add_learner(&peer.endpoint()).map(drop), client().members_promote("a")] {
             assert_eq!(result.map_err(|failure| (failure.status, failure.api_code, failure.outcome)), Err(expected));

@@ -168,6 +168,34 @@ fn a_proxy_that_drops_the_question_for_the_id_still_gets_the_writes() {
 }
 
 #[test]
+fn a_server_that_starts_beside_proxies_without_an_id_is_used_only_if_it_is_one_of_them() {
+    let calls: [Call; 2] = [|client| client.get("/k"), |client| client.set("/k", "v")];
+    for (call, is_stray) in calls.into_iter().flat_map(|call| [(call, true), (call, false)]) {
+        let has_started = Arc::new(AtomicBool::new(false));
+        let is_up = has_started.clone();
+        let late = ScriptedServer::by(move |request| match is_up.load(Relaxed) {
+            false => Reply::new(503),
+            true if is_stray => of_cluster("beef"),
+            true if request.is_id_query() => Reply::new(403),
+            true => of_cluster("cafe"),
+        });
+        let late = late.hearing_id_queries();
+        let script = |request: &Request| match request.is_id_query() {
+            true => Reply::new(403),
+            false => success().header("Connection", "close"),
+        };
+        let proxies = [(); 2].map(|()| ScriptedServer::by(script).hearing_id_queries());
+        let client = Protocol::V2.client(&[proxies[0].endpoint(), proxies[1].endpoint(), late.endpoint()]);
+        client.get("/k").expect("the first proxies");
+        has_started.store(true, Relaxed);
+        drop(proxies);
+        let result = call(&client);
+        assert_eq!(result.is_err(), is_stray, "{result:?}");
+        assert!(!is_stray || late.requests().iter().all(|request| request.method == "GET"));
+    }
+}
+
+#[test]
 fn a_first_write_waits_for_one_question_on_its_connection_and_later_calls_for_none() {
     let servers =
         [(); 3].map(|()| ScriptedServer::always(success().header("X-Etcd-Cluster-Id", "cafe")).hearing_id_queries());

@@ -101,3 +101,37 @@ fn a_verdict_that_lacks_an_answer_gets_a_warning() {
     let expected = format!("without an answer from {}", servers[1].grpc.endpoint());
     assert!(journal.lines().iter().any(|(_, line)| line.contains(&expected)), "{:?}", journal.lines());
 }
+
+/// As from `grpc-proxy`, which answers a watch and a list of members by itself.
+fn without_id() -> GrpcReply {
+    let header = Some(ResponseHeader { revision: 1, ..ResponseHeader::default() });
+    GrpcReply::message(&PutResponse { header, ..PutResponse::default() }.encode_to_vec())
+}
+
+#[test]
+fn a_stray_member_that_starts_beside_proxies_without_an_id_gets_no_call() {
+    let servers = [without_id(), without_id(), starting()].map(Server::new);
+    let client = V3.client(&endpoints(&servers));
+    client.kv().get("k").expect("the proxies");
+    servers[2].change_to(of_cluster(STRAY));
+    for proxy in &servers[..2] {
+        proxy.change_to(starting());
+    }
+    let failure = client.kv().put("k", "v").expect_err("one of three");
+    assert_eq!(failure.outcome, ETCD_NOT_APPLIED);
+    assert!(failure.message.contains("etcd_config_set_cluster_id"), "{failure:?}");
+    assert_eq!(servers[2].calls(), []);
+}
+
+#[test]
+fn a_proxy_that_starts_late_takes_over_from_the_others() {
+    let servers = [without_id(), without_id(), starting()].map(Server::new);
+    let client = V3.client(&endpoints(&servers));
+    client.kv().get("k").expect("the first proxies");
+    servers[2].change_to(without_id());
+    for proxy in &servers[..2] {
+        proxy.change_to(starting());
+    }
+    client.kv().put("k", "v").expect("the third proxy");
+    assert_eq!(servers[2].calls().len(), 1);
+}

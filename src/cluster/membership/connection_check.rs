@@ -1,4 +1,5 @@
-//! Decides whether the server of a new connection belongs to the client's cluster. One with another id starts a survey.
+//! Decides whether the server of a new connection belongs to the client's cluster. One with another id starts a survey. So
+//! does one that has not answered before, while the cluster has no id.
 //!
 //! An address that came from a member or a redirect may lead elsewhere from this host, so it must have the id of the
 //! cluster that named it.
@@ -27,12 +28,14 @@ impl OwnCluster for Arc<Cluster> {
     }
 
     fn needs_check(&self, target: &Target) -> bool {
-        target.cluster.is_some() || (self.expected_id(target).is_some() && !self.follows_its_server(target))
+        let is_in_question = self.expected_id(target).is_some() || self.is_newcomer(target);
+        target.cluster.is_some() || (is_in_question && !self.follows_its_server(target))
     }
 
     fn learn(&self, target: &Target, reported: ClusterId) -> bool {
         let membership = &self.membership;
-        if target.cluster.is_some() || !target.is_for_own_cluster || !membership.has(Need::Cluster) {
+        let is_covered = target.is_for_own_cluster && membership.has(Need::Cluster) && !self.is_newcomer(target);
+        if target.cluster.is_some() || !is_covered {
             return false;
         }
         let own = membership.id.get_or_set(reported);
@@ -56,14 +59,15 @@ impl OwnCluster for Arc<Cluster> {
             {
                 return expected.verify(reported, &target.origin);
             }
-            let Some(reported) = reported else { return Ok(()) };
-            if self.learn(target, reported) || self.expected_id(target).is_none_or(|own| own == reported) {
+            let is_own = |id: ClusterId| self.learn(target, id) || self.expected_id(target).is_none_or(|own| own == id);
+            if reported.is_none_or(is_own) && !self.is_newcomer(target) {
                 return Ok(());
             }
             if !self.is_named() && self.has_endpoint(&target.origin) {
                 let need = if asking == Asking::OverHttp { Need::Protocol } else { Need::Cluster };
                 Caller::new(self.clone(), Pool::separate(), None).next_round(need).await;
             }
+            self.require_no_newcomer(target)?;
             self.require_own_id(&target.origin, reported)?;
             // The client has moved, and the call's verdict was about the former cluster.
             if asking == Asking::OverHttp { self.require_v2_is_safe() } else { Ok(()) }
@@ -96,7 +100,30 @@ impl Cluster {
         has_one_server && !membership.is_named && !membership.state.lock().facts.has_several_members
     }
 
-    fn require_own_id(&self, origin: &Origin, reported: ClusterId) -> Result<()> {
+    /// Whether the cluster was chosen without an id, and without an answer from this endpoint.
+    fn is_newcomer(self: &Arc<Self>, target: &Target) -> bool {
+        let membership = &self.membership;
+        if membership.id().is_some() || !target.is_for_own_cluster || !membership.has(Need::Cluster) {
+            return false;
+        }
+        let has_answered = membership.state.lock().facts.origins.contains(&target.origin);
+        !has_answered && self.has_endpoint(&target.origin)
+    }
+
+    fn require_no_newcomer(self: &Arc<Self>, target: &Target) -> Result<()> {
+        if !self.is_newcomer(target) {
+            return Ok(());
+        }
+        let origin = target.origin.to_string();
+        let text = format!(
+            "{origin} is left alone: the client's other servers tell no cluster id, so nothing shows that it belongs to \
+             their cluster; name the right id with «etcd_config_set_cluster_id»"
+        );
+        Err(Error::new(Status::InvalidResponse, text).at(&origin))
+    }
+
+    fn require_own_id(&self, origin: &Origin, reported: Option<ClusterId>) -> Result<()> {
+        let Some(reported) = reported else { return Ok(()) };
         let Some(own) = self.membership.id().filter(|own| *own != reported) else { return Ok(()) };
         reach(Branch::OtherClusterIsLeftAlone);
         let origin = origin.to_string();

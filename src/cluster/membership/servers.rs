@@ -50,6 +50,10 @@ impl Servers {
         self.of_endpoint.lock().is_complete
     }
 
+    pub fn has_member_of(&self, cluster: Chosen) -> bool {
+        self.reports().iter().any(|report| cluster.includes(report))
+    }
+
     /// Makes calls begin at an address of this cluster.
     pub fn prefer_member_of(&self, cluster: Chosen) {
         let mut by_address = self.by_address.get().into_iter().flatten();

@@ -12,6 +12,7 @@ use super::verdict::Known;
 use crate::common::error::Error;
 use crate::common::mutex::Mutex;
 use crate::net::cluster_id::{ClusterId, SharedClusterId};
+use crate::net::url::Origin;
 
 /// The verdict that a call needs. Each has its own survey, so that native calls cause no request over HTTP/1.1.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -46,6 +47,8 @@ pub(super) struct State {
 /// What the surveys have found out about the client's cluster.
 #[derive(Clone, Default)]
 pub struct Facts {
+    /// The endpoints at which it has answered. Until it has told an id, no other is used without a survey.
+    pub(super) origins: Vec<Arc<Origin>>,
     pub(super) has_several_members: bool,
     pub(super) too_new: Option<Arc<str>>,
     pub(super) second_store: Option<SeenStore>,

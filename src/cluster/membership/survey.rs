@@ -1,9 +1,10 @@
 //! The task that asks all servers, and judges their reports. It has no caller and no deadline.
 //!
-//! A round ends when a rule applies, when every server has answered or failed, a second after the first answer, or at the
-//! header timeout. After a round without a verdict, the survey goes on for as long as a server is silent, because that may
-//! only be far away.
+//! A round ends when a rule applies, when every server has answered or failed, or a second after the first answer. If none
+//! answers, it ends at the header timeout. After a round without a verdict, the survey goes on for as long as a server is
+//! silent, because that may only be far away.
 
+use std::ops::ControlFlow;
 use std::pin::pin;
 use std::sync::Arc;
 use std::task::Poll;
@@ -91,65 +92,80 @@ impl Survey {
             .is_some_and(|cluster| self.need == Need::Cluster || has_protocol(cluster))
     }
 
-    async fn wait_for_round(&self) {
-        let decided = async {
-            self.until(|reports| self.is_decided(reports) || reports.iter().all(|report| report.is_complete)).await;
-            let is_ready = |reports: &[Report]| {
-                let is_whole = |report: &Report| report.is_complete && report.has_answered;
-                let has_whole = reports.iter().any(is_whole) || reports.iter().all(|report| report.is_complete);
-                has_whole && self.endpoints.first().is_none_or(Servers::has_asked_endpoint)
-            };
-            _ = clock::timeout(HEAD_START, self.until(is_ready)).await;
-        };
-        let second = async {
-            self.until(|reports| reports.iter().any(|report| report.has_answered)).await;
+    /// Returns the reports at the end of the round.
+    async fn wait_for_round(&self) -> Vec<Report> {
+        let mut passed_timeout = None;
+        let waiting = async {
+            let header_timeout = self.caller.config().header_timeout.unwrap_or(MAX_WAIT);
+            if clock::timeout(header_timeout, self.until(has_any_answered)).await.is_err() {
+                passed_timeout = Some(header_timeout);
+                return;
+            }
             for _ in 0..TICKS_IN_ROUND {
                 clock::sleep(TICK).await;
             }
         };
-        first(pin!(decided), pin!(second)).await;
+        first(pin!(self.until_decided()), pin!(waiting)).await;
+        let mut reports = self.reports();
+        if let Some(limit) = passed_timeout {
+            blame_header_timeout(&mut reports, limit);
+        }
+        reports
+    }
+
+    async fn until_decided(&self) {
+        self.until(|reports| self.is_decided(reports) || are_all_complete(reports)).await;
+        let is_ready = |reports: &[Report]| {
+            let has_whole = reports.iter().any(|report| report.is_complete && report.has_answered);
+            (has_whole || are_all_complete(reports)) && self.endpoints.first().is_none_or(Servers::has_asked_endpoint)
+        };
+        _ = clock::timeout(HEAD_START, self.until(is_ready)).await;
     }
 
     async fn judge(&self) {
         loop {
-            let header_timeout = self.caller.config().header_timeout;
-            let is_overdue = clock::timeout(header_timeout.unwrap_or(MAX_WAIT), self.wait_for_round()).await.is_err();
-            let mut reports = self.reports();
-            if let Some(limit) = header_timeout.filter(|_| is_overdue) {
-                blame_header_timeout(&mut reports, limit);
+            let reports = self.wait_for_round().await;
+            if self.conclude(&reports).await.is_break() {
+                return;
             }
-            let is_last = reports.iter().all(|report| report.is_complete);
-            let known = self.membership().known();
-            let is_first_verdict = !self.membership().has(self.need);
-            let is_in_doubt = is_first_verdict && !self.is_decided(&reports);
-            self.record_risk_of_health(&reports);
-            let Some(cluster) = choose_cluster(&reports, &known, true) else {
-                self.end_round(&reports, None, Err(no_cluster(&reports)), is_last);
-                if is_last || is_overdue {
-                    self.report_outage(&reports);
-                }
-                if is_last { return } else { continue }
-            };
-            self.take_cluster(&reports, cluster, known.id);
-            let result = match (self.need, choose_protocol(&reports, cluster, &self.membership().known(), true)) {
-                (Need::Cluster, _) => Ok(()),
-                (Need::Protocol, Some(api)) => self.take_protocol(&reports, api).await,
-                (Need::Protocol, None)
-                    if reports.iter().any(|report| cluster.includes(report) && !report.is_complete) =>
-                {
-                    if is_overdue {
-                        self.end_round(&reports, Some(cluster), Err(no_protocol(&reports)), false);
-                    }
-                    continue;
-                }
-                (Need::Protocol, None) => Err(no_protocol(&reports)),
-            };
-            if result.is_ok() && is_in_doubt {
-                self.warn_of_missing_answers(&reports);
-            }
-            return self.end_round(&reports, Some(cluster), result, true);
         }
     }
+
+    async fn conclude(&self, reports: &[Report]) -> ControlFlow<()> {
+        let membership = self.membership();
+        let known = membership.known();
+        let is_in_doubt = !membership.has(self.need) && !self.is_decided(reports);
+        self.record_risk_of_health(reports);
+        let Some(cluster) = choose_cluster(reports, &known, true) else {
+            let is_last = are_all_complete(reports);
+            self.end_round(reports, None, Err(no_cluster(reports)), is_last);
+            if is_last || !has_any_answered(reports) {
+                self.report_outage(reports);
+            }
+            return if is_last { ControlFlow::Break(()) } else { ControlFlow::Continue(()) };
+        };
+        self.take_cluster(reports, cluster, known.id);
+        let has_more_to_tell = |report: &Report| cluster.includes(report) && !report.is_complete;
+        let result = match (self.need, choose_protocol(reports, cluster, &membership.known(), true)) {
+            (Need::Cluster, _) => Ok(()),
+            (Need::Protocol, Some(api)) => self.take_protocol(reports, api).await,
+            (Need::Protocol, None) if reports.iter().any(has_more_to_tell) => return ControlFlow::Continue(()),
+            (Need::Protocol, None) => Err(no_protocol(reports)),
+        };
+        if result.is_ok() && is_in_doubt {
+            self.warn_of_missing_answers(reports);
+        }
+        self.end_round(reports, Some(cluster), result, true);
+        ControlFlow::Break(())
+    }
+}
+
+fn has_any_answered(reports: &[Report]) -> bool {
+    reports.iter().any(|report| report.has_answered)
+}
+
+fn are_all_complete(reports: &[Report]) -> bool {
+    reports.iter().all(|report| report.is_complete)
 }
 
 impl Reporting for Survey {

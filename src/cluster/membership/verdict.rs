@@ -28,7 +28,7 @@ pub struct Known {
     pub too_new: Option<Arc<str>>,
 }
 
-/// The chosen cluster. It has no id if its servers tell none.
+/// The chosen cluster. If its servers tell no id, it consists of those that have answered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Chosen(pub Option<ClusterId>);
 
@@ -59,8 +59,8 @@ pub fn choose_cluster(reports: &[Report], known: &Known, has_waited: bool) -> Op
         if ids.contains(&own) {
             return Some(Chosen(Some(own)));
         }
-        let is_emptied = |id: ClusterId| known.has_several_members && has_several_members(id) == Some(false);
-        let successor = majority.filter(|id| !known.is_named && !is_emptied(*id));
+        let may_be_emptied = |id: ClusterId| known.has_several_members && has_several_members(id) != Some(true);
+        let successor = majority.filter(|id| !known.is_named && !may_be_emptied(*id));
         return has_waited.then_some(Chosen(successor.or(known.id)));
     }
     if majority.is_some() {

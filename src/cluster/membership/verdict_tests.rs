@@ -95,6 +95,8 @@ fn a_client_that_has_its_cluster() {
         ("name that drops its real members", "b", "none", "a"),
     ];
     assert_table(&known, &rows);
+    let unlisted = ["b", "b"].map(|word| Report { has_several_members: None, ..report(word) });
+    assert_eq!(choose_cluster(&unlisted, &known, true), Some(Chosen(id('a'))), "a list of members that has failed");
     let of_one = Known { has_several_members: false, ..known.clone() };
     assert_table(&of_one, &[("lone etcd that was made anew", "b b", "none", "b v3")]);
     assert_table(&Known { is_named: true, ..known }, &[("cluster_id", "B B B", "none", "a")]);

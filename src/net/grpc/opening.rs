@@ -74,9 +74,8 @@ impl Sender<'_> {
     /// Whether the channel's server is known to be one that the request may go to.
     pub(super) fn is_verified(&self, channel: &Channel, target: &Target) -> bool {
         match (self.own_cluster.expected_id(target), channel.cluster.get()) {
-            (None, _) => true,
             (Some(expected), Some(known)) => known == expected,
-            (Some(_), None) => !self.own_cluster.needs_check(target),
+            _ => !self.own_cluster.needs_check(target),
         }
     }
 

@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
-use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V3};
+use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, KvGet};
+use etcd_test_simulation::etcd::Version;
 use etcd_test_simulation::machine::now;
 use etcd_test_simulation::network::{Condition, Host};
 use etcd_test_simulation::world::{Setup, World, simulate};
@@ -115,6 +116,30 @@ fn a_stray_member_loses_at_any_distance() {
                 .position(|failure| failure.api_code == 105);
             assert!(taken.is_some_and(|calls| calls == 0 || each_way > 75), "{taken:?} at {each_way}");
             assert!(asked_for(world, Write).iter().all(|(_, member)| *member != 1));
+        });
+    }
+}
+
+#[test]
+fn a_short_header_timeout_does_not_shorten_the_wait_for_the_others() {
+    on_cluster(|world| {
+        make_stray(world, 1);
+        let _far = Condition::Delay { host: Host::Member(0), each_way: ms(100) }.impose();
+        let client = client_with(world, &[0, 1], |config| config.header_timeout_ms(300));
+        client.kv().put("k", "v").expect("a put");
+        assert!(asked_for(world, Write).iter().all(|(_, member)| *member == 0), "{:?}", asked(world));
+    });
+}
+
+#[test]
+fn a_client_that_keeps_to_v2_chooses_the_cluster_for_its_native_calls_too() {
+    for members in [[0, 1, 2], [1, 2, 0], [2, 0, 1]] {
+        simulate(Setup { version: Version::V3_5_5, ..Setup::default() }, move |world| {
+            make_stray(world, 1);
+            let client = client_with(world, &members, |config| config.protocol(ETCD_PROTOCOL_V2));
+            assert_eq!(client.get("/k").expect_err("no member serves v2").statuses(), [ETCD_ERR_API_NOT_SERVED; 3]);
+            client.kv().put("k", "v").expect("a put");
+            assert!(asked_for(world, Write).iter().all(|(_, member)| *member != 1), "{:?}", asked(world));
         });
     }
 }
