@@ -1,6 +1,7 @@
 #include "survey.h"
 
 #include "connection.h"
+#include "ctl/timing.h"
 #include "failure.h"
 #include "parallel.h"
 
@@ -126,8 +127,9 @@ static etcd_context *limit_of(int64_t ms)
     return must_have(ms > 0 ? etcd_context_with_timeout_ms(NULL, ms) : etcd_context_new(NULL));
 }
 
-/* v2 crashes a member on etcd 3.6, which need not be an endpoint. A client of all members finds that out, and chooses v3. */
-static bool must_avoid_v2(const struct survey *survey, int64_t timeout_ms)
+/* v2 crashes a member on etcd 3.6, which need not be an endpoint. A client of all members finds that out, and chooses v3.
+ * The advertised URLs may be out of reach, so it gets only a part of the timeout, and more on a link that has proved slow. */
+static bool must_avoid_v2(const struct survey *survey, int64_t timeout_ms, int64_t listing_ms)
 {
     if (survey->count < 2) return false;
 
@@ -135,7 +137,7 @@ static bool must_avoid_v2(const struct survey *survey, int64_t timeout_ms)
     for (size_t i = 0; i < survey->count; i++)
         if (has_started(&survey->probes[i])) must(etcd_strings_add(urls, first_url(&survey->probes[i])), "endpoints");
     etcd_client *client = etcd_strings_len(urls) > 1 ? connect_to_member(urls) : NULL;
-    etcd_context *limit = limit_of(timeout_ms > 0 ? timeout_ms / 4 + 1 : 0);
+    etcd_context *limit = limit_of(timeout_ms > 0 ? timeout_ms / 4 + 2 * listing_ms + 1 : 0);
     etcd_members *members = NULL;
 
     if (client) etcd_members_list(client, limit, &members, NULL);
@@ -156,7 +158,9 @@ void take_survey(struct survey *survey, etcd_client *client, int64_t timeout_ms,
 
     *survey = (struct survey){.client = client, .quorum = {.client = client, .limit = limit}, .details_limit = limit_of(timeout_ms)};
     must(etcd_client_endpoints(client, &survey->endpoints, NULL), "endpoints");
+    double start = now_seconds();
     survey->list_status = etcd_members_list(client, half, &survey->members, &survey->list_error);
+    int64_t listing_ms = (int64_t)((now_seconds() - start) * 1000);
 
     survey->count = survey->members ? etcd_members_len(survey->members) : etcd_strings_len(survey->endpoints);
     survey->probes = must_have(calloc(survey->count + 1, sizeof *survey->probes));
@@ -165,7 +169,7 @@ void take_survey(struct survey *survey, etcd_client *client, int64_t timeout_ms,
                                             : probe_of_endpoint(limit, etcd_strings_get(survey->endpoints, i));
         survey->probes[i].leader_limit = three_quarters;
     }
-    survey->quorum.must_avoid_v2 = must_avoid_v2(survey, timeout_ms);
+    survey->quorum.must_avoid_v2 = must_avoid_v2(survey, timeout_ms, listing_ms);
     for (size_t i = 0; i < survey->count; i++) survey->probes[i].must_avoid_v2 = survey->quorum.must_avoid_v2;
     ask_all(survey, wants_details);
     sum_up(survey);

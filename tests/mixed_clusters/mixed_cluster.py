@@ -38,9 +38,12 @@ class Members:
         print(member, version, file=self._script.stdin, flush=True)
         assert self._script.stdout.readline() == "healthy\n"
 
-    def restart_with_v2(self, member, version):
-        """Waits with a read over v3, because /health would now crash a member on 3.6."""
-        print(member, version, "--enable-v2=true", file=self._script.stdin, flush=True)
+    def restart_with_v2(self, member, version, *flags):
+        self.restart_with(member, version, "--enable-v2=true", *flags)
+
+    def restart_with(self, member, version, *flags):
+        """Waits with a read over v3, because /health at a member with v2 would crash one on 3.6."""
+        print(member, version, *flags, file=self._script.stdin, flush=True)
         assert self._script.stdout.readline() == "started\n"
         deadline = time.monotonic() + TIMEOUT
         with etcd.Client(self.urls[member], protocol="v3") as client:

@@ -2,16 +2,18 @@
 
 import itertools
 import subprocess
+from contextlib import ExitStack
 
 import libetcd_client as etcd
 import pytest
+from long_link import LongLink
 from mixed_cluster import TIMEOUT, Members, require_etcd
 
 pytestmark = pytest.mark.long
 
 
-def health_at(url, protocol):
-    command = ["etcdc", "--endpoints", url, "--protocol", protocol, "health"]
+def health_at(url, protocol, *flags):
+    command = ["etcdc", "--endpoints", url, "--protocol", protocol, *flags, "health"]
     ended = subprocess.run(command, capture_output=True, text=True, timeout=TIMEOUT, check=False)
     return ended.stdout + ended.stderr
 
@@ -28,6 +30,17 @@ def members(tmp_path):
 def test_etcdc_spares_the_member_on_3_6(members):
     for protocol, url in itertools.product(["auto", "v3"], members.urls):
         assert "3 of 3 members are healthy" in health_at(url, protocol)
+    with etcd.Client(members.urls[2], protocol="v3", request_timeout=TIMEOUT) as upgraded:
+        assert upgraded.kv.get("/any").count == 0
+
+
+def test_etcdc_spares_it_from_far_away(members):
+    with ExitStack() as stack:
+        links = [stack.enter_context(LongLink(url, 0.7)) for url in members.urls]
+        members.restart_with(1, "3.5", f"--advertise-client-urls={links[1].url}")
+        members.restart_with(2, "3.6", f"--advertise-client-urls={links[2].url}")
+        members.restart_with_v2(0, "3.5", f"--advertise-client-urls={links[0].url}")
+        assert "no write was tried" in health_at(links[0].url, "auto", "--timeout", "5s")
     with etcd.Client(members.urls[2], protocol="v3", request_timeout=TIMEOUT) as upgraded:
         assert upgraded.kv.get("/any").count == 0
 
