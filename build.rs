@@ -185,7 +185,7 @@ const SECTIONS: &[(&str, &str, &[&str])] = &[
     ("Health and metrics", "etcd_client_health, etcd_client_metrics", &["client/monitoring"]),
     ("Discovery and dialers", "etcd_discover_srv, etcd_config_set_dialer", &["client/discovery", "client/dialer"]),
     ("Members", "etcd_members_*", &["admin/members"]),
-    ("Users and roles", "etcd_auth_*", &["admin/auth", "admin/roles"]),
+    ("Users and roles", "etcd_auth_*", &["admin/auth", "admin/roles", "admin/ranges"]),
     ("Maintenance", "etcd_maintenance_*", &["admin/maintenance", "admin/member_status"]),
     ("Strings", "etcd_strings_*, etcd_string_free", &["border/strings"]),
     ("The library's version", "etcd_version, etcd_build_info", &["version"]),

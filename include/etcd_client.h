@@ -1633,6 +1633,15 @@ etcd_status etcd_kv_compact(struct etcd_client *client,
                             struct etcd_error **error);
 
 /**
+ * Starts etcd_kv_compact asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take.
+ */
+ETCD_API
+struct etcd_future *etcd_kv_compact_async(struct etcd_client *client,
+                                          const struct etcd_context *context,
+                                          int64_t revision,
+                                          int physical);
+
+/**
  * Like etcd_future_take_response, for etcd_kv_get_async and the other key-value calls. `response` may be NULL. The
  * caller frees it with etcd_kv_response_free.
  *
@@ -3380,6 +3389,23 @@ etcd_status etcd_lease_list(struct etcd_client *client,
                             const struct etcd_context *context,
                             struct etcd_leases **leases,
                             struct etcd_error **error);
+
+/**
+ * Starts etcd_lease_list asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_leases.
+ */
+ETCD_API struct etcd_future *etcd_lease_list_async(struct etcd_client *client, const struct etcd_context *context);
+
+/**
+ * Like etcd_future_take_response, for etcd_lease_list_async. `leases` may be NULL; otherwise the caller frees it with
+ * etcd_leases_free.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+ * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_future_take_leases(struct etcd_future *future,
+                                    struct etcd_leases **leases,
+                                    struct etcd_error **error);
 
 /**
  * Like etcd_future_take_response, for etcd_lease_grant_async and etcd_lease_keep_alive_async. Gives the id of the lease
@@ -5599,8 +5625,8 @@ struct etcd_future *etcd_client_stats_async(struct etcd_client *client,
                                             const char *kind);
 
 /**
- * Like etcd_future_take_response, for etcd_client_stats_async. The caller frees `text` with etcd_string_free. `len`
- * receives its length without the NUL. Either output may be NULL.
+ * Like etcd_future_take_response, for etcd_client_stats_async and etcd_maintenance_downgrade_async. The caller frees
+ * `text` with etcd_string_free. `len` receives its length without the NUL. Either output may be NULL.
  *
  * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
  * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
@@ -5864,6 +5890,15 @@ etcd_status etcd_members_add_learner(struct etcd_client *client,
                                      struct etcd_error **error);
 
 /**
+ * Starts etcd_members_add_learner asynchronously; see etcd_keys_get_async. Take the result with
+ * etcd_future_take_members.
+ */
+ETCD_API
+struct etcd_future *etcd_members_add_learner_async(struct etcd_client *client,
+                                                   const struct etcd_context *context,
+                                                   const char *peer_url);
+
+/**
  * Like etcd_members_add, for a member with several peer URLs. If `learner` is nonzero, like etcd_members_add_learner.
  *
  * Statuses as for etcd_members_add_learner.
@@ -5900,6 +5935,14 @@ etcd_status etcd_members_promote(struct etcd_client *client,
                                  const struct etcd_context *context,
                                  const char *member_id,
                                  struct etcd_error **error);
+
+/**
+ * Starts etcd_members_promote asynchronously; see etcd_keys_get_async. Take the status with etcd_future_take.
+ */
+ETCD_API
+struct etcd_future *etcd_members_promote_async(struct etcd_client *client,
+                                               const struct etcd_context *context,
+                                               const char *member_id);
 
 /**
  * Removes a member permanently: its process exits and its id is never reused. Over v2, removing an already removed
@@ -5970,7 +6013,7 @@ etcd_status etcd_members_leader(struct etcd_client *client,
 ETCD_API struct etcd_future *etcd_members_leader_async(struct etcd_client *client, const struct etcd_context *context);
 
 /**
- * Like etcd_future_take_response, for etcd_members_list_async, etcd_members_add_async and etcd_members_leader_async.
+ * Like etcd_future_take_response, for the calls that list or add members, and for etcd_members_leader_async.
  * `members` may be NULL. The caller frees the list with etcd_members_free.
  *
  * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
@@ -6144,6 +6187,23 @@ etcd_status etcd_auth_revision(struct etcd_client *client,
                                struct etcd_error **error);
 
 /**
+ * Starts etcd_auth_revision asynchronously; see etcd_keys_get_async. Take the result with
+ * etcd_future_take_auth_revision.
+ */
+ETCD_API struct etcd_future *etcd_auth_revision_async(struct etcd_client *client, const struct etcd_context *context);
+
+/**
+ * Like etcd_future_take_response, for etcd_auth_revision_async. `revision` may be NULL, and is 0 after a failure.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+ * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_future_take_auth_revision(struct etcd_future *future,
+                                           uint64_t *revision,
+                                           struct etcd_error **error);
+
+/**
  * Adds a user with a password. The user root gets the role root automatically.
  *
  * If the user exists, the call fails and the password is kept. The server and the Go client would replace it, so this
@@ -6191,6 +6251,15 @@ etcd_status etcd_auth_user_add_without_password(struct etcd_client *client,
                                                 const struct etcd_context *context,
                                                 const char *user,
                                                 struct etcd_error **error);
+
+/**
+ * Starts etcd_auth_user_add_without_password asynchronously; see etcd_keys_get_async. Take the status with
+ * etcd_future_take.
+ */
+ETCD_API
+struct etcd_future *etcd_auth_user_add_without_password_async(struct etcd_client *client,
+                                                              const struct etcd_context *context,
+                                                              const char *user);
 
 /**
  * Changes the password of an existing user. It never creates a user. From then on etcd refuses clients that use the
@@ -6503,7 +6572,7 @@ etcd_status etcd_future_take_prefixes(struct etcd_future *future,
  * and ETCD_PREFIX, all keys that begin with it; one zero byte, all keys from it on. These are whole keys: neither the
  * namespace nor the v3 root applies. To change the permission of a range, revoke it first.
  *
- * This call blocks and always speaks v3. etcd 3.4 and 3.5 keep the roles of v2 apart, so add the role with a client that
+ * This call always speaks v3. etcd 3.4 and 3.5 keep the roles of v2 apart, so add the role with a client that
  * has ETCD_PROTOCOL_V3.
  *
  * Statuses as for etcd_auth_enable.
@@ -6523,6 +6592,19 @@ etcd_status etcd_auth_role_grant_range(struct etcd_client *client,
                                        struct etcd_error **error);
 
 /**
+ * Starts etcd_auth_role_grant_range asynchronously; see etcd_keys_get_async. Take the status with etcd_future_take.
+ */
+ETCD_API
+struct etcd_future *etcd_auth_role_grant_range_async(struct etcd_client *client,
+                                                     const struct etcd_context *context,
+                                                     const char *role,
+                                                     const char *key,
+                                                     size_t key_len,
+                                                     const char *range_end,
+                                                     size_t range_end_len,
+                                                     etcd_permission permission);
+
+/**
  * Revokes a role's permission on exactly this range.
  *
  * Statuses and arguments as for etcd_auth_role_grant_range.
@@ -6539,8 +6621,20 @@ etcd_status etcd_auth_role_revoke_range(struct etcd_client *client,
                                         struct etcd_error **error);
 
 /**
+ * Starts etcd_auth_role_revoke_range asynchronously; see etcd_keys_get_async. Take the status with etcd_future_take.
+ */
+ETCD_API
+struct etcd_future *etcd_auth_role_revoke_range_async(struct etcd_client *client,
+                                                      const struct etcd_context *context,
+                                                      const char *role,
+                                                      const char *key,
+                                                      size_t key_len,
+                                                      const char *range_end,
+                                                      size_t range_end_len);
+
+/**
  * Lists the ranges of a role, ordered by key. If `ranges` is not NULL, the caller frees the list with etcd_ranges_free.
- * This call blocks and always speaks v3.
+ * This call always speaks v3.
  *
  * Statuses as for etcd_auth_status.
  * ETCD_ERR_INVALID_ARGUMENT: client or role is NULL, or role is empty.
@@ -6552,6 +6646,26 @@ etcd_status etcd_auth_role_ranges(struct etcd_client *client,
                                   const char *role,
                                   struct etcd_ranges **ranges,
                                   struct etcd_error **error);
+
+/**
+ * Starts etcd_auth_role_ranges asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_ranges.
+ */
+ETCD_API
+struct etcd_future *etcd_auth_role_ranges_async(struct etcd_client *client,
+                                                const struct etcd_context *context,
+                                                const char *role);
+
+/**
+ * Like etcd_future_take_response, for etcd_auth_role_ranges_async. `ranges` may be NULL; otherwise the caller frees it
+ * with etcd_ranges_free.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+ * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_future_take_ranges(struct etcd_future *future,
+                                    struct etcd_ranges **ranges,
+                                    struct etcd_error **error);
 
 /**
  * Returns the number of ranges.
@@ -6653,7 +6767,7 @@ extern "C" {
 
 /**
  * Gets what one member reports about itself. This needs no quorum. If `status` is not NULL, the caller frees it with
- * etcd_member_status_free. Like all maintenance calls, it speaks v3, blocks, and may be called from any thread.
+ * etcd_member_status_free. Like all maintenance calls, it speaks v3, and may be called from any thread.
  *
  * `endpoint` is the member's URL, or NULL for the first endpoint that responds. A URL that is not among the client's
  * endpoints receives the client's credentials only if the server there demands a user, and not in plain text if all
@@ -6676,6 +6790,27 @@ etcd_status etcd_maintenance_status(struct etcd_client *client,
                                     struct etcd_error **error);
 
 /**
+ * Starts etcd_maintenance_status asynchronously; see etcd_kv_get_async. Take the result with
+ * etcd_future_take_member_status.
+ */
+ETCD_API
+struct etcd_future *etcd_maintenance_status_async(struct etcd_client *client,
+                                                  const struct etcd_context *context,
+                                                  const char *endpoint);
+
+/**
+ * Like etcd_future_take_response, for etcd_maintenance_status_async. `status` may be NULL; otherwise the caller frees
+ * it with etcd_member_status_free.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+ * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_future_take_member_status(struct etcd_future *future,
+                                           struct etcd_member_status **status,
+                                           struct etcd_error **error);
+
+/**
  * Rewrites one member's database, which returns the space that compaction has freed to the file system. The member
  * serves nothing meanwhile, so defragment one at a time. A NULL context means no deadline, and the header timeout
  * does not apply. The call fails when the server has not answered a ping within 5 s; a proxy for HTTP/2 answers in its
@@ -6690,6 +6825,14 @@ etcd_status etcd_maintenance_defragment(struct etcd_client *client,
                                         const struct etcd_context *context,
                                         const char *endpoint,
                                         struct etcd_error **error);
+
+/**
+ * Starts etcd_maintenance_defragment asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take.
+ */
+ETCD_API
+struct etcd_future *etcd_maintenance_defragment_async(struct etcd_client *client,
+                                                      const struct etcd_context *context,
+                                                      const char *endpoint);
 
 /**
  * Hashes one member's keys and their history up to `revision`; 0 means the newest. `hash_revision` receives the
@@ -6712,6 +6855,29 @@ etcd_status etcd_maintenance_hash_kv(struct etcd_client *client,
                                      struct etcd_error **error);
 
 /**
+ * Starts etcd_maintenance_hash_kv asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_hash.
+ */
+ETCD_API
+struct etcd_future *etcd_maintenance_hash_kv_async(struct etcd_client *client,
+                                                   const struct etcd_context *context,
+                                                   const char *endpoint,
+                                                   int64_t revision);
+
+/**
+ * Like etcd_future_take_response, for etcd_maintenance_hash_kv_async. Each output may be NULL, and is 0 after a
+ * failure.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+ * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_future_take_hash(struct etcd_future *future,
+                                  uint32_t *hash,
+                                  int64_t *hash_revision,
+                                  int64_t *compact_revision,
+                                  struct etcd_error **error);
+
+/**
  * Makes a member the leader, and returns when it leads. Only the current leader can do that: the call looks for it
  * among the client's endpoints, then at the URLs that the members advertise. Naming the current leader succeeds.
  *
@@ -6725,6 +6891,14 @@ etcd_status etcd_maintenance_move_leader(struct etcd_client *client,
                                          const struct etcd_context *context,
                                          const char *member_id,
                                          struct etcd_error **error);
+
+/**
+ * Starts etcd_maintenance_move_leader asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take.
+ */
+ETCD_API
+struct etcd_future *etcd_maintenance_move_leader_async(struct etcd_client *client,
+                                                       const struct etcd_context *context,
+                                                       const char *member_id);
 
 /**
  * Checks, starts or cancels a downgrade of the cluster to `version`, which is the previous minor version, such as
@@ -6747,6 +6921,16 @@ etcd_status etcd_maintenance_downgrade(struct etcd_client *client,
                                        const char *version,
                                        char **cluster_version,
                                        struct etcd_error **error);
+
+/**
+ * Starts etcd_maintenance_downgrade asynchronously; see etcd_kv_get_async. Take the result with
+ * etcd_future_take_string.
+ */
+ETCD_API
+struct etcd_future *etcd_maintenance_downgrade_async(struct etcd_client *client,
+                                                     const struct etcd_context *context,
+                                                     etcd_downgrade_action action,
+                                                     const char *version);
 
 /**
  * Saves one member's database in the file `path`, for `etcdutl snapshot restore`. The namespace does not apply. Memory
@@ -6786,6 +6970,25 @@ etcd_status etcd_maintenance_alarms(struct etcd_client *client,
                                     struct etcd_error **error);
 
 /**
+ * Starts etcd_maintenance_alarms asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_alarms.
+ */
+ETCD_API
+struct etcd_future *etcd_maintenance_alarms_async(struct etcd_client *client,
+                                                  const struct etcd_context *context);
+
+/**
+ * Like etcd_future_take_response, for etcd_maintenance_alarms_async. `alarms` may be NULL; otherwise the caller frees
+ * it with etcd_alarms_free.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+ * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_future_take_alarms(struct etcd_future *future,
+                                    struct etcd_alarms **alarms,
+                                    struct etcd_error **error);
+
+/**
  * Disarms alarms. A NULL member_id means every member, and ETCD_ALARM_NONE every type. It is no error if none matches.
  * etcd raises an alarm again while its cause remains. Alarms are disarmed one by one: a failure after the first has
  * the outcome ETCD_MAYBE_APPLIED.
@@ -6799,6 +7002,15 @@ etcd_status etcd_maintenance_disarm(struct etcd_client *client,
                                     const char *member_id,
                                     etcd_alarm_type alarm,
                                     struct etcd_error **error);
+
+/**
+ * Starts etcd_maintenance_disarm asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take.
+ */
+ETCD_API
+struct etcd_future *etcd_maintenance_disarm_async(struct etcd_client *client,
+                                                  const struct etcd_context *context,
+                                                  const char *member_id,
+                                                  etcd_alarm_type alarm);
 
 /**
  * Returns the number of alarms, or 0 if alarms is NULL.

@@ -2872,6 +2872,10 @@ inline result<std::int64_t> take_result(etcd_future* future, taken<std::int64_t>
 {
     return call_c<std::int64_t>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_revision), future);
 }
+inline result<std::uint64_t> take_result(etcd_future* future, taken<std::uint64_t>)
+{
+    return call_c<std::uint64_t>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_auth_revision), future);
+}
 inline result<std::string> take_result(etcd_future* future, taken<std::string>)
 {
     return call_c<std::string>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_string), future);
@@ -3717,6 +3721,10 @@ namespace detail {
 inline result<lease_info> take_result(etcd_future* future, taken<lease_info>)
 {
     return call_c<lease_info>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_lease_info), future);
+}
+inline result<leases> take_result(etcd_future* future, taken<leases>)
+{
+    return call_c<leases>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_leases), future);
 }
 inline result<session> take_result(etcd_future* future, taken<session>)
 {
@@ -4878,6 +4886,11 @@ public:
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_kv_compact), client_, context, revision, detail::flag(physical));
     }
+    future<void> compact_async(std::int64_t revision, bool physical = false, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_kv_compact_async), client_, context, revision,
+                                     detail::flag(physical));
+    }
 
     /// Creates a scan of the keys that get would return. `page_size` is the most keys of a page; 0 lets the library
     /// choose.
@@ -4922,6 +4935,15 @@ struct permissions_access {
 
 /// The permissions of a role, ordered by key.
 using range_permissions = detail::owned_range<detail::permissions_access>;
+
+namespace detail {
+
+inline result<range_permissions> take_result(etcd_future* future, taken<range_permissions>)
+{
+    return call_c<range_permissions>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_ranges), future);
+}
+
+} // namespace detail
 
 // --- Maintenance ---
 
@@ -5004,6 +5026,23 @@ struct alarms_access {
 
 /// The raised alarms of a cluster.
 using alarms = detail::owned_range<detail::alarms_access>;
+
+namespace detail {
+
+inline result<member_status> take_result(etcd_future* future, taken<member_status>)
+{
+    return call_c<member_status>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_member_status), future);
+}
+inline result<kv_hash> take_result(etcd_future* future, taken<kv_hash>)
+{
+    return call_c<kv_hash>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_hash), future);
+}
+inline result<alarms> take_result(etcd_future* future, taken<alarms>)
+{
+    return call_c<alarms>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_alarms), future);
+}
+
+} // namespace detail
 
 // --- Clients ---
 
@@ -5129,6 +5168,10 @@ public:
     result<leases> lease_list(const etcd::context& context = {}) const
     {
         return detail::call_c<leases>(ETCD_CLIENT_HPP_NAMED(etcd_lease_list), c(), context);
+    }
+    future<leases> lease_list_async(const etcd::context& context = {}) const
+    {
+        return detail::begin_c<leases>(ETCD_CLIENT_HPP_NAMED(etcd_lease_list_async), c(), context);
     }
 
     /// Grants a lease that renews itself (etcd_session_new). The context limits this call, not the session.
@@ -5392,6 +5435,11 @@ public:
         return detail::call_c<members>(ETCD_CLIENT_HPP_NAMED(etcd_members_add_learner), c(), context,
                                        detail::text(peer_url, url_has_nul));
     }
+    future<members> members_add_learner_async(std::string_view peer_url, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<members>(ETCD_CLIENT_HPP_NAMED(etcd_members_add_learner_async), c(), context,
+                                        detail::text(peer_url, url_has_nul));
+    }
 
     /// Like members_add, or with `learner` like members_add_learner, for a member with several peer URLs.
     result<members> members_add_with_urls(const strings& peer_urls, bool learner = false,
@@ -5412,6 +5460,11 @@ public:
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_members_promote), c(), context,
                                     detail::text(member_id, id_has_nul));
+    }
+    future<void> members_promote_async(std::string_view member_id, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_members_promote_async), c(), context,
+                                     detail::text(member_id, id_has_nul));
     }
 
     // Auth: users and roles.
@@ -5603,12 +5656,21 @@ public:
     {
         return detail::call_c<std::uint64_t>(ETCD_CLIENT_HPP_NAMED(etcd_auth_revision), c(), context);
     }
+    future<std::uint64_t> auth_revision_async(const etcd::context& context = {}) const
+    {
+        return detail::begin_c<std::uint64_t>(ETCD_CLIENT_HPP_NAMED(etcd_auth_revision_async), c(), context);
+    }
 
     /// Adds a user who logs in with the common name of a certificate.
     result<void> auth_user_add_without_password(std::string_view user, const etcd::context& context = {}) const
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_user_add_without_password), c(), context,
                                     detail::text(user, user_has_nul));
+    }
+    future<void> auth_user_add_without_password_async(std::string_view user, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_user_add_without_password_async), c(), context,
+                                     detail::text(user, user_has_nul));
     }
 
     /// Grants a role of v3 a permission on whole keys: the namespace does not apply.
@@ -5619,6 +5681,13 @@ public:
                                     detail::text(role, role_has_nul), range.key_.data(), range.key_.size(), range.end_data(),
                                     range.end_size(), permission);
     }
+    future<void> auth_role_grant_range_async(std::string_view role, const key_range& range, permission permission,
+                                             const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_grant_range_async), c(), context,
+                                     detail::text(role, role_has_nul), range.key_.data(), range.key_.size(), range.end_data(),
+                                     range.end_size(), permission);
+    }
 
     /// Revokes a role's permission on exactly this range.
     result<void> auth_role_revoke_range(std::string_view role, const key_range& range, const etcd::context& context = {}) const
@@ -5627,12 +5696,24 @@ public:
                                     detail::text(role, role_has_nul), range.key_.data(), range.key_.size(), range.end_data(),
                                     range.end_size());
     }
+    future<void> auth_role_revoke_range_async(std::string_view role, const key_range& range,
+                                              const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_revoke_range_async), c(), context,
+                                     detail::text(role, role_has_nul), range.key_.data(), range.key_.size(), range.end_data(),
+                                     range.end_size());
+    }
 
     /// Lists a role's permissions.
     result<range_permissions> auth_role_ranges(std::string_view role, const etcd::context& context = {}) const
     {
         return detail::call_c<range_permissions>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_ranges), c(), context,
                                                  detail::text(role, role_has_nul));
+    }
+    future<range_permissions> auth_role_ranges_async(std::string_view role, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<range_permissions>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_ranges_async), c(), context,
+                                                  detail::text(role, role_has_nul));
     }
 
     // Endpoints and the health of the cluster.
@@ -5728,12 +5809,22 @@ public:
         return detail::call_c<member_status>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_status), c(), context,
                                              detail::optional_text(endpoint, url_has_nul));
     }
+    future<member_status> maintenance_status_async(std::string_view endpoint = {}, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<member_status>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_status_async), c(), context,
+                                              detail::optional_text(endpoint, url_has_nul));
+    }
 
     /// Rewrites a member's database. The member serves nothing meanwhile. Without a context there is no time limit.
     result<void> maintenance_defragment(std::string_view endpoint, const etcd::context& context = {}) const
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_defragment), c(), context,
                                     detail::text(endpoint, url_has_nul));
+    }
+    future<void> maintenance_defragment_async(std::string_view endpoint, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_defragment_async), c(), context,
+                                     detail::text(endpoint, url_has_nul));
     }
 
     /// Hashes a member's keys up to a revision; 0 = the newest.
@@ -5743,12 +5834,23 @@ public:
         return detail::call_c<kv_hash>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_hash_kv), c(), context,
                                        detail::optional_text(endpoint, url_has_nul), revision);
     }
+    future<kv_hash> maintenance_hash_kv_async(std::string_view endpoint = {}, std::int64_t revision = 0,
+                                              const etcd::context& context = {}) const
+    {
+        return detail::begin_c<kv_hash>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_hash_kv_async), c(), context,
+                                        detail::optional_text(endpoint, url_has_nul), revision);
+    }
 
     /// Makes a member the leader of the cluster.
     result<void> maintenance_move_leader(std::string_view member_id, const etcd::context& context = {}) const
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_move_leader), c(), context,
                                     detail::text(member_id, id_has_nul));
+    }
+    future<void> maintenance_move_leader_async(std::string_view member_id, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_move_leader_async), c(), context,
+                                     detail::text(member_id, id_has_nul));
     }
 
     /// Checks, starts or cancels a downgrade to a version such as "3.6". Returns the cluster's version.
@@ -5763,11 +5865,21 @@ public:
         };
         return detail::call<std::string>("etcd_maintenance_downgrade", run, target);
     }
+    future<std::string> maintenance_downgrade_async(downgrade_action action, std::string_view version = {},
+                                                    const etcd::context& context = {}) const
+    {
+        return detail::begin_c<std::string>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_downgrade_async), c(), context, action,
+                                            detail::text(version, "version: it holds a NUL, which cannot be passed on"));
+    }
 
     /// Lists the raised alarms.
     result<alarms> maintenance_alarms(const etcd::context& context = {}) const
     {
         return detail::call_c<alarms>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_alarms), c(), context);
+    }
+    future<alarms> maintenance_alarms_async(const etcd::context& context = {}) const
+    {
+        return detail::begin_c<alarms>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_alarms_async), c(), context);
     }
 
     /// Disarms alarms. "" means every member, and alarm_type::none every type.
@@ -5776,6 +5888,12 @@ public:
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_disarm), c(), context,
                                     detail::optional_text(member_id, id_has_nul), type);
+    }
+    future<void> maintenance_disarm_async(std::string_view member_id = {}, alarm_type type = alarm_type::none,
+                                          const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_disarm_async), c(), context,
+                                     detail::optional_text(member_id, id_has_nul), type);
     }
 
     /// Saves a member's database in a file, completely or not at all. Without a context there is no time limit.

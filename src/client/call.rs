@@ -39,6 +39,8 @@ enum Admission {
     Queued(Queue),
     /// Nothing yet: it takes its place among the native calls only for its requests, by `Client::admit`.
     Later,
+    /// Nothing. It may go to a member that hangs, and would then keep the calls to the others waiting.
+    Unqueued,
     /// Nothing. It needs the background thread, and spends its time waiting, so it takes no place from others.
     Background,
 }
@@ -90,6 +92,11 @@ impl<T> Call<T> {
     /// Like `native`, for a call that also waits for other calls, which must not wait for its place.
     pub fn admitted_later(self) -> Call<T> {
         Call { admission: Admission::Later, ..self }
+    }
+
+    /// For a call of the v3 API to a member that the application names, which has no failover.
+    pub fn at_named_member(self) -> Call<T> {
+        Call { admission: Admission::Unqueued, ..self }
     }
 
     /// For a call that starts watches.
@@ -173,7 +180,7 @@ impl Client {
         let _running = self.enter()?;
         self.start_balancing();
         let context = match call.admission {
-            Admission::Queued(_) | Admission::Later => context.cloned(),
+            Admission::Queued(_) | Admission::Later | Admission::Unqueued => context.cloned(),
             Admission::Background => {
                 self.start_thread()?;
                 Some(call.context(self, context))
@@ -207,7 +214,7 @@ impl Client {
             let admitted_call = async move {
                 let _admitted = match call.admission {
                     Admission::Queued(queue) => Some(admit(&cluster, &state.admission, Some(&context), queue).await?),
-                    Admission::Later | Admission::Background => None,
+                    Admission::Later | Admission::Unqueued | Admission::Background => None,
                 };
                 let needs_permit = matches!(call.admission, Admission::Queued(Queue::General(_)));
                 let pool = if needs_permit { pool } else { pool.unbounded() };

@@ -7,10 +7,10 @@ use bytes::Bytes;
 use super::kv::events::Events;
 use super::kv::response::{KvResponse, PageClaim};
 use super::lease::{LeaseInfo, Term};
-use super::maintenance::ServerVersion;
+use super::maintenance::{Alarm, KvHash, MemberStatus, ServerVersion};
 use super::member::Member;
 use super::response::Response;
-use super::role::RolePrefixes;
+use super::role::{RangePermission, RolePrefixes};
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 
@@ -84,6 +84,12 @@ pub enum Kind {
     Session,
     Lock,
     Revision,
+    AuthRevision,
+    Leases,
+    Ranges,
+    MemberStatus,
+    Hash,
+    Alarms,
     Nothing,
 }
 
@@ -142,24 +148,30 @@ impl From<()> for Value {
     }
 }
 
-impl Output for Term {
-    const KIND: Kind = Kind::Lease;
+/// Implements `Output`, and the conversion to `Value`, for types that travel as `Value::Object`.
+macro_rules! objects {
+    ($($type:ty => Kind::$kind:ident;)*) => {$(
+        impl Output for $type {
+            const KIND: Kind = Kind::$kind;
+        }
+
+        impl From<$type> for Value {
+            fn from(output: $type) -> Value {
+                Value::Object(Box::new(output))
+            }
+        }
+    )*};
 }
 
-impl From<Term> for Value {
-    fn from(term: Term) -> Value {
-        Value::Object(Box::new(term))
-    }
-}
-
-impl Output for LeaseInfo {
-    const KIND: Kind = Kind::LeaseInfo;
-}
-
-impl From<LeaseInfo> for Value {
-    fn from(info: LeaseInfo) -> Value {
-        Value::Object(Box::new(info))
-    }
+objects! {
+    Term => Kind::Lease;
+    LeaseInfo => Kind::LeaseInfo;
+    Vec<i64> => Kind::Leases;
+    u64 => Kind::AuthRevision;
+    Vec<RangePermission> => Kind::Ranges;
+    MemberStatus => Kind::MemberStatus;
+    KvHash => Kind::Hash;
+    Vec<Alarm> => Kind::Alarms;
 }
 
 impl TryFrom<Value> for Bytes {

@@ -74,6 +74,7 @@ int main()
              readers_hold_together,
              readers_and_writers_take_turns,
              roles_have_ranges,
+             administration_has_futures,
              members_are_maintained,
              outages_are_reported,
              responses_name_their_member,

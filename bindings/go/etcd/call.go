@@ -42,12 +42,17 @@ func (c *Client) do(ctx context.Context, begin func(*C.etcd_context) *C.etcd_fut
 	return c.dials.restore(explainCancellation(ctx, failure(status, cErr)))
 }
 
-// Like do, for a call without a result. An invalid argument ends it before it begins.
-func (c *Client) run(ctx context.Context, a *arguments, begin func(cContext) cFuture) error {
+// Like do. An invalid argument ends the call before it begins.
+func (c *Client) call(ctx context.Context, a *arguments, begin func(cContext) cFuture, take func(cFuture, cError) C.etcd_status) error {
 	if a.err != nil {
 		return a.err
 	}
-	return c.do(ctx, begin, takeStatus)
+	return c.do(ctx, begin, take)
+}
+
+// Like call, for one without a result.
+func (c *Client) run(ctx context.Context, a *arguments, begin func(cContext) cFuture) error {
+	return c.call(ctx, a, begin, takeStatus)
 }
 
 func takeStatus(future cFuture, cErr cError) C.etcd_status { return C.etcd_future_take(future, cErr) }
@@ -70,16 +75,6 @@ func (c *Client) directNow(a *arguments, call func(cError) C.etcd_status) error 
 	var cErr *C.etcd_error
 	status := call(&cErr)
 	return failure(status, cErr)
-}
-
-// Makes a blocking call when there is a thread for it. Calls of the same kind wait for each other: see threadLimit.
-func (c *Client) block(ctx context.Context, kind string, a *arguments, call func(cContext, cError) C.etcd_status) error {
-	if a.err != nil {
-		return a.err
-	}
-	ctx, cancel := c.limited(ctx)
-	defer cancel()
-	return c.threads.run(ctx, kind, func() error { return c.blockNow(ctx, a, call) })
 }
 
 // Makes a blocking call, which takes a thread. The caller limits their number.

@@ -22,8 +22,8 @@ type Client struct {
 	log   *logger
 	dials *dialErrors
 
-	requests atomic.Int32 // the gets, puts, deletes and commits of KV that are in flight
-	threads  *threadLimit
+	requests  atomic.Int32 // the gets, puts, deletes and commits of KV that are in flight
+	snapshots semaphore
 
 	description    string
 	requestTimeout time.Duration
@@ -86,8 +86,8 @@ func newClient(config Config, cConfig *C.etcd_config, log *logger, dials *dialEr
 		return nil, err
 	}
 	client := &Client{
-		c: cClient, queue: queue, ended: make(chan struct{}), hook: config.Hook, log: log, dials: dials, threads: newThreadLimit(),
-		description: description, closeTimeout: config.CloseTimeout, closer: newCloser(nil),
+		c: cClient, queue: queue, ended: make(chan struct{}), hook: config.Hook, log: log, dials: dials,
+		snapshots: make(semaphore, mostBlockingCalls), description: description, closeTimeout: config.CloseTimeout, closer: newCloser(nil),
 	}
 	if client.closeTimeout <= 0 {
 		client.closeTimeout = 5 * time.Second

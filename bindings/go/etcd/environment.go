@@ -16,7 +16,7 @@ import "context"
 func FromEnv(config Config) (*Client, error) { return open(config, true) }
 
 func fillFromEnv(c *C.etcd_config) error {
-	return discoveryThreads.run(context.Background(), "environment", func() error {
+	return lookups.run(context.Background(), func() error {
 		var cErr *C.etcd_error
 		status := C.etcd_config_fill_from_env(c, nil, &cErr)
 		return failure(status, cErr)

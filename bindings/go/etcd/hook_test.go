@@ -4,8 +4,10 @@ import (
 	"context"
 	"fmt"
 	"log"
+	"runtime"
 	"runtime/debug"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -112,4 +114,34 @@ func TestAHookSetsTheTraceparent(t *testing.T) {
 	wantError(t, malformed, etcd.ErrInvalidArgument)
 	wantError(t, valid, nil)
 	wantError(t, late, etcd.ErrInvalidArgument)
+}
+
+// The hooks wait for each other, and then make a call.
+func TestV3HooksThatWaitHoldUpNoOtherCall(t *testing.T) {
+	count := runtime.GOMAXPROCS(0) + 20
+	var client *etcd.Client
+	var arrived, finished sync.WaitGroup
+	arrived.Add(count)
+	finished.Add(count)
+	results := make(chan error, count)
+	config := v3Config(t)
+	config.Hook = func(ctx context.Context, _ *etcd.Call) func() {
+		arrived.Done()
+		arrived.Wait()
+		results <- try(client.KV().Get(ctx, "a")).err
+		finished.Done()
+		finished.Wait()
+		return nil
+	}
+	client = try(etcd.New(config)).ok(t)
+	ctx := testContext(t)
+	var calls []<-chan error
+	for i := 0; i < count; i++ {
+		calls = append(calls, inBackground(func() error { return try(client.KV().Get(ctx, "a")).err }))
+	}
+	for _, result := range calls {
+		wantError(t, receive[error](t, results), nil)
+		wantError(t, receive(t, result), nil)
+	}
+	client.Close() // not after a failure, when it would wait for the hooks
 }

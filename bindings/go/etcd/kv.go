@@ -52,8 +52,8 @@ func (kv KV) Delete(ctx context.Context, key string, options ...OpOption) (*KVRe
 
 // Compact discards the history of the whole store before a revision. With physical, it waits until the member has removed it.
 func (kv KV) Compact(ctx context.Context, revision int64, physical bool) error {
-	return kv.client.block(ctx, "Compact", &arguments{}, func(context cContext, cErr cError) C.etcd_status {
-		return C.etcd_kv_compact(kv.client.c, context, C.int64_t(revision), flag(physical), cErr)
+	return kv.client.run(ctx, &arguments{}, func(context cContext) cFuture {
+		return C.etcd_kv_compact_async(kv.client.c, context, C.int64_t(revision), flag(physical))
 	})
 }
 

@@ -70,8 +70,10 @@ func (c *Client) TimeToLive(ctx context.Context, id LeaseID, withKeys bool) (*Le
 // Leases lists all leases, as the member that answers knows them.
 func (c *Client) Leases(ctx context.Context) ([]LeaseID, error) {
 	var list *C.etcd_leases
-	err := c.block(ctx, "Leases", &arguments{}, func(context cContext, cErr cError) C.etcd_status {
-		return C.etcd_lease_list(c.c, context, &list, cErr)
+	err := c.do(ctx, func(context cContext) cFuture {
+		return C.etcd_lease_list_async(c.c, context)
+	}, func(future cFuture, cErr cError) C.etcd_status {
+		return C.etcd_future_take_leases(future, &list, cErr)
 	})
 	if err != nil {
 		return nil, err

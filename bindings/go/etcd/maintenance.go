@@ -31,8 +31,10 @@ func (c *Client) Status(ctx context.Context, endpoint string) (*MemberStatus, er
 	defer a.free()
 	cEndpoint := a.optional("endpoint", endpoint)
 	var status *C.etcd_member_status
-	err := c.block(ctx, "Status "+endpoint, &a, func(context cContext, cErr cError) C.etcd_status {
-		return C.etcd_maintenance_status(c.c, context, cEndpoint, &status, cErr)
+	err := c.call(ctx, &a, func(context cContext) cFuture {
+		return C.etcd_maintenance_status_async(c.c, context, cEndpoint)
+	}, func(future cFuture, cErr cError) C.etcd_status {
+		return C.etcd_future_take_member_status(future, &status, cErr)
 	})
 	if err != nil {
 		return nil, err
@@ -63,8 +65,8 @@ func (c *Client) Defragment(ctx context.Context, endpoint string) error {
 	var a arguments
 	defer a.free()
 	cEndpoint := a.text("endpoint", endpoint)
-	return c.block(c.waiting(ctx), "Defragment "+endpoint, &a, func(context cContext, cErr cError) C.etcd_status {
-		return C.etcd_maintenance_defragment(c.c, context, cEndpoint, cErr)
+	return c.run(c.waiting(ctx), &a, func(context cContext) cFuture {
+		return C.etcd_maintenance_defragment_async(c.c, context, cEndpoint)
 	})
 }
 
@@ -73,8 +75,8 @@ func (c *Client) MoveLeader(ctx context.Context, id string) error {
 	var a arguments
 	defer a.free()
 	cID := a.text("id", id)
-	return c.block(ctx, "MoveLeader", &a, func(context cContext, cErr cError) C.etcd_status {
-		return C.etcd_maintenance_move_leader(c.c, context, cID, cErr)
+	return c.run(ctx, &a, func(context cContext) cFuture {
+		return C.etcd_maintenance_move_leader_async(c.c, context, cID)
 	})
 }
 
@@ -93,8 +95,10 @@ func (c *Client) Downgrade(ctx context.Context, action DowngradeAction, version 
 	defer a.free()
 	cVersion := a.optional("version", version)
 	var clusterVersion *C.char
-	err := c.block(ctx, "Downgrade", &a, func(context cContext, cErr cError) C.etcd_status {
-		return C.etcd_maintenance_downgrade(c.c, context, C.etcd_downgrade_action(action), cVersion, &clusterVersion, cErr)
+	err := c.call(ctx, &a, func(context cContext) cFuture {
+		return C.etcd_maintenance_downgrade_async(c.c, context, C.etcd_downgrade_action(action), cVersion)
+	}, func(future cFuture, cErr cError) C.etcd_status {
+		return C.etcd_future_take_string(future, &clusterVersion, nil, cErr)
 	})
 	defer C.etcd_string_free(clusterVersion)
 	return C.GoString(clusterVersion), err
@@ -114,8 +118,10 @@ func (c *Client) HashKV(ctx context.Context, endpoint string, revision int64) (K
 	cEndpoint := a.optional("endpoint", endpoint)
 	var hash C.uint32_t
 	var hashed, compacted C.int64_t
-	err := c.block(ctx, "HashKV "+endpoint, &a, func(context cContext, cErr cError) C.etcd_status {
-		return C.etcd_maintenance_hash_kv(c.c, context, cEndpoint, C.int64_t(revision), &hash, &hashed, &compacted, cErr)
+	err := c.call(ctx, &a, func(context cContext) cFuture {
+		return C.etcd_maintenance_hash_kv_async(c.c, context, cEndpoint, C.int64_t(revision))
+	}, func(future cFuture, cErr cError) C.etcd_status {
+		return C.etcd_future_take_hash(future, &hash, &hashed, &compacted, cErr)
 	})
 	return KVHash{uint32(hash), int64(hashed), int64(compacted)}, err
 }
@@ -137,8 +143,10 @@ type Alarm struct {
 // AlarmList lists the alarms of all members.
 func (c *Client) AlarmList(ctx context.Context) ([]Alarm, error) {
 	var list *C.etcd_alarms
-	err := c.block(ctx, "AlarmList", &arguments{}, func(context cContext, cErr cError) C.etcd_status {
-		return C.etcd_maintenance_alarms(c.c, context, &list, cErr)
+	err := c.do(ctx, func(context cContext) cFuture {
+		return C.etcd_maintenance_alarms_async(c.c, context)
+	}, func(future cFuture, cErr cError) C.etcd_status {
+		return C.etcd_future_take_alarms(future, &list, cErr)
 	})
 	if err != nil {
 		return nil, err
@@ -156,7 +164,7 @@ func (c *Client) AlarmDisarm(ctx context.Context, alarm Alarm) error {
 	var a arguments
 	defer a.free()
 	cID := a.optional("member id", alarm.MemberID)
-	return c.block(ctx, "AlarmDisarm", &a, func(context cContext, cErr cError) C.etcd_status {
-		return C.etcd_maintenance_disarm(c.c, context, cID, C.etcd_alarm_type(alarm.Type), cErr)
+	return c.run(ctx, &a, func(context cContext) cFuture {
+		return C.etcd_maintenance_disarm_async(c.c, context, cID, C.etcd_alarm_type(alarm.Type))
 	})
 }

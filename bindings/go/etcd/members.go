@@ -54,14 +54,16 @@ func (c *Client) MemberAddAsLearner(ctx context.Context, peerURL string) (*Membe
 	var a arguments
 	defer a.free()
 	cURL := a.text("peer URL", peerURL)
-	var added *C.etcd_members
-	err := c.block(ctx, "MemberAddAsLearner", &a, func(context cContext, cErr cError) C.etcd_status {
-		return C.etcd_members_add_learner(c.c, context, cURL, &added, cErr)
+	if a.err != nil {
+		return nil, a.err
+	}
+	added, err := c.members(ctx, func(context cContext) cFuture {
+		return C.etcd_members_add_learner_async(c.c, context, cURL)
 	})
 	if err != nil {
 		return nil, err
 	}
-	return &takeMembers(added)[0], nil
+	return &added[0], nil
 }
 
 // MemberAddWithURLs is MemberAdd for a member with several peer URLs.
@@ -95,8 +97,8 @@ func (c *Client) MemberPromote(ctx context.Context, id string) error {
 	var a arguments
 	defer a.free()
 	cID := a.text("id", id)
-	return c.block(ctx, "MemberPromote", &a, func(context cContext, cErr cError) C.etcd_status {
-		return C.etcd_members_promote(c.c, context, cID, cErr)
+	return c.run(ctx, &a, func(context cContext) cFuture {
+		return C.etcd_members_promote_async(c.c, context, cID)
 	})
 }
 
@@ -128,10 +130,6 @@ func (c *Client) members(ctx context.Context, begin func(*C.etcd_context) *C.etc
 	if err != nil {
 		return nil, err
 	}
-	return takeMembers(list), nil
-}
-
-func takeMembers(list *C.etcd_members) []Member {
 	defer C.etcd_members_free(list)
 	members := make([]Member, C.etcd_members_len(list))
 	for i := range members {
@@ -144,5 +142,5 @@ func takeMembers(list *C.etcd_members) []Member {
 			IsLearner:  bool(C.etcd_member_is_learner(member)),
 		}
 	}
-	return members
+	return members, nil
 }

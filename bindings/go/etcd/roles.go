@@ -51,9 +51,9 @@ func (c *Client) RoleGrantPermission(ctx context.Context, role, key, end string,
 	var a arguments
 	defer a.free()
 	cRole := a.text("role", role)
-	return c.block(ctx, "RoleGrantPermission", &a, func(context cContext, cErr cError) C.etcd_status {
-		return C.etcd_auth_role_grant_range(c.c, context, cRole, a.copy(key), size(key), a.copy(end), size(end),
-			C.etcd_permission(permission), cErr)
+	return c.run(ctx, &a, func(context cContext) cFuture {
+		return C.etcd_auth_role_grant_range_async(c.c, context, cRole, a.copy(key), size(key), a.copy(end), size(end),
+			C.etcd_permission(permission))
 	})
 }
 
@@ -62,8 +62,8 @@ func (c *Client) RoleRevokePermission(ctx context.Context, role, key, end string
 	var a arguments
 	defer a.free()
 	cRole := a.text("role", role)
-	return c.block(ctx, "RoleRevokePermission", &a, func(context cContext, cErr cError) C.etcd_status {
-		return C.etcd_auth_role_revoke_range(c.c, context, cRole, a.copy(key), size(key), a.copy(end), size(end), cErr)
+	return c.run(ctx, &a, func(context cContext) cFuture {
+		return C.etcd_auth_role_revoke_range_async(c.c, context, cRole, a.copy(key), size(key), a.copy(end), size(end))
 	})
 }
 
@@ -73,8 +73,10 @@ func (c *Client) RolePermissions(ctx context.Context, role string) ([]Permission
 	defer a.free()
 	cRole := a.text("role", role)
 	var ranges *C.etcd_ranges
-	err := c.block(ctx, "RolePermissions", &a, func(context cContext, cErr cError) C.etcd_status {
-		return C.etcd_auth_role_ranges(c.c, context, cRole, &ranges, cErr)
+	err := c.call(ctx, &a, func(context cContext) cFuture {
+		return C.etcd_auth_role_ranges_async(c.c, context, cRole)
+	}, func(future cFuture, cErr cError) C.etcd_status {
+		return C.etcd_future_take_ranges(future, &ranges, cErr)
 	})
 	if err != nil {
 		return nil, err

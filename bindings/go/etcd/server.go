@@ -5,7 +5,6 @@ import "C"
 
 import (
 	"context"
-	"fmt"
 	"time"
 )
 
@@ -126,7 +125,7 @@ func (c *Client) Stats(ctx context.Context, kind string) ([]byte, error) {
 }
 
 // The lookups of SRV records belong to no client.
-var discoveryThreads = newThreadLimit()
+var lookups = make(semaphore, mostBlockingCalls)
 
 // DiscoverSRV finds endpoints in the SRV records of a domain. The service name may be empty. Without name servers, such as
 // "10.0.0.1:53", it asks those of the system.
@@ -144,7 +143,7 @@ func DiscoverSRV(ctx context.Context, domain, serviceName string, nameServers ..
 		}
 		return C.etcd_discover_srv_at(context, servers, cDomain, cService, &list, cErr)
 	}
-	err := discoveryThreads.run(ctx, fmt.Sprint(domain, nameServers), func() error { return blockUntil(ctx, lookUp) })
+	err := lookups.run(ctx, func() error { return blockUntil(ctx, lookUp) })
 	if err != nil {
 		return nil, err
 	}

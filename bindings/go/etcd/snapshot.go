@@ -20,9 +20,10 @@ func (c *Client) SaveSnapshot(ctx context.Context, endpoint, path string, progre
 		var a arguments
 		defer a.free()
 		cEndpoint, cPath := a.text("endpoint", endpoint), a.text("path", path)
-		err = c.block(c.waiting(ctx), "SaveSnapshot "+endpoint, &a, func(context cContext, cErr cError) C.etcd_status {
+		save := func(context cContext, cErr cError) C.etcd_status {
 			return c.saveSnapshot(context, cEndpoint, cPath, func(step snapshotProgress) { replaceUnread(steps, step) }, cErr)
-		})
+		}
+		err = c.snapshots.run(ctx, func() error { return c.blockNow(c.waiting(ctx), &a, save) })
 	}()
 	for step := range steps {
 		if progress != nil {

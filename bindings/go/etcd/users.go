@@ -33,8 +33,10 @@ func (c *Client) AuthStatus(ctx context.Context) (bool, error) {
 // AuthRevision rises with each change to the users and roles of v3. Before etcd 3.5 it fails with ErrUnsupported.
 func (c *Client) AuthRevision(ctx context.Context) (uint64, error) {
 	var revision C.uint64_t
-	err := c.block(ctx, "AuthRevision", &arguments{}, func(context cContext, cErr cError) C.etcd_status {
-		return C.etcd_auth_revision(c.c, context, &revision, cErr)
+	err := c.do(ctx, func(context cContext) cFuture {
+		return C.etcd_auth_revision_async(c.c, context)
+	}, func(future cFuture, cErr cError) C.etcd_status {
+		return C.etcd_future_take_auth_revision(future, &revision, cErr)
 	})
 	return uint64(revision), err
 }
@@ -54,8 +56,8 @@ func (c *Client) UserAddWithoutPassword(ctx context.Context, user string) error 
 	var a arguments
 	defer a.free()
 	cUser := a.text("user", user)
-	return c.block(ctx, "UserAddWithoutPassword", &a, func(context cContext, cErr cError) C.etcd_status {
-		return C.etcd_auth_user_add_without_password(c.c, context, cUser, cErr)
+	return c.run(ctx, &a, func(context cContext) cFuture {
+		return C.etcd_auth_user_add_without_password_async(c.c, context, cUser)
 	})
 }
 

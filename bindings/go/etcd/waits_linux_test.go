@@ -2,6 +2,7 @@ package etcd_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -115,8 +116,14 @@ var requestWaits = map[string]waitKind{
 		config.Hook = func(context.Context, *etcd.Call) func() { return func() {} }
 		return onClient(waitForLock)(t, config)
 	},
-	"Blocking": func(t *testing.T, config etcd.Config) wait {
-		return inRotation(blockingCalls(t, clientWith(t, config), config.Endpoints[0]))
+	"Status": func(t *testing.T, config etcd.Config) wait {
+		client := clientWith(t, config)
+		return func(ctx context.Context) error { return try(client.Status(ctx, config.Endpoints[0])).err }
+	},
+	"SaveSnapshot": func(t *testing.T, config etcd.Config) wait {
+		client := clientWith(t, config)
+		path := tempPath(t, "snapshot")
+		return func(ctx context.Context) error { return client.SaveSnapshot(ctx, config.Endpoints[0], path, nil) }
 	},
 	"DiscoverSRV": func(t *testing.T, _ etcd.Config) wait {
 		server := try(net.ListenPacket("udp", "127.0.0.1:0")).ok(t)
@@ -125,30 +132,6 @@ var requestWaits = map[string]waitKind{
 			return try(etcd.DiscoverSRV(ctx, "example.org", "", server.LocalAddr().String())).err
 		}
 	},
-}
-
-// All calls of a client that have no future in C.
-func blockingCalls(t *testing.T, c *etcd.Client, endpoint string) []wait {
-	path := tempPath(t, "snapshot")
-	return []wait{
-		func(ctx context.Context) error { return c.KV().Compact(ctx, 1, false) },
-		func(ctx context.Context) error { return try(c.Leases(ctx)).err },
-		func(ctx context.Context) error { return try(c.Status(ctx, endpoint)).err },
-		func(ctx context.Context) error { return c.Defragment(ctx, endpoint) },
-		func(ctx context.Context) error { return c.MoveLeader(ctx, "1") },
-		func(ctx context.Context) error { return try(c.Downgrade(ctx, etcd.DowngradeValidate, "3.6")).err },
-		func(ctx context.Context) error { return try(c.HashKV(ctx, endpoint, 0)).err },
-		func(ctx context.Context) error { return try(c.AlarmList(ctx)).err },
-		func(ctx context.Context) error { return c.AlarmDisarm(ctx, etcd.Alarm{}) },
-		func(ctx context.Context) error { return c.SaveSnapshot(ctx, endpoint, path, nil) },
-		func(ctx context.Context) error { return try(c.MemberAddAsLearner(ctx, "http://127.0.0.1:1")).err },
-		func(ctx context.Context) error { return c.MemberPromote(ctx, "1") },
-		func(ctx context.Context) error { return try(c.AuthRevision(ctx)).err },
-		func(ctx context.Context) error { return c.UserAddWithoutPassword(ctx, "ann") },
-		func(ctx context.Context) error { return c.RoleGrantPermission(ctx, "r", "a", "", etcd.PermRead) },
-		func(ctx context.Context) error { return c.RoleRevokePermission(ctx, "r", "a", "") },
-		func(ctx context.Context) error { return try(c.RolePermissions(ctx, "r")).err },
-	}
 }
 
 // The kernel accepts its connections, so that they count only once among the descriptors.
@@ -272,4 +255,9 @@ func raiseToEntries(t *testing.T, most *int, folder string) {
 	if count := len(try(os.ReadDir(folder)).ok(t)); count > *most {
 		*most = count
 	}
+}
+
+// The library gives up on a silent server after some seconds, and limits the requests of a lock by itself.
+func isOutage(err error) bool {
+	return errors.Is(err, etcd.ErrCluster) || errors.Is(err, etcd.ErrDNS) || os.IsTimeout(err)
 }

@@ -12,10 +12,8 @@ from ._core import Core as Core
 from ._handle import Function, Handle
 from ._help import name_methods, spelled_out
 from ._hook_notes import Notes
-from ._invoke import invoke
 from ._request import Call as Call
 from ._request import Request
-from ._threaded import Threaded
 from .context import Context, limit_of
 from .errors import Forked
 
@@ -52,21 +50,6 @@ class ClientPart:
             return Request(begin, arguments, take)
         notes = Notes()
         return _hooked.Hooked(hook, begin.__name__, notes, Request(notes.around(begin), arguments, notes.around(take)))
-
-    def _threaded(self, function: Function, run: Callable[[Handle], T], context: Optional[Context], timeout: Optional[Seconds]) -> Call[T]:
-        """Applies the request timeout, which the library does only for calls without a context."""
-        return self._unlimited(function, run, context, self._core.request_timeout if context is None and timeout is None else timeout)
-
-    def _unlimited(self, function: Function, run: Callable[[Handle], T], context: Optional[Context], timeout: Optional[Seconds]) -> Call[T]:
-        """For a `function` of the library that has no asynchronous form. `run` calls it, with the context that it gets."""
-        if (hook := self._core.hook) is None or not _hooked.applies_to(function.__name__):
-            return Threaded(run, context, timeout)
-        notes = Notes()
-        return _hooked.Hooked(hook, function.__name__, notes, Threaded(notes.around(run), context, timeout))
-
-    def _command(self, function: Function, context: Optional[Context], timeout: Optional[Seconds], *arguments: object) -> Call[None]:
-        """A threaded call without a result."""
-        return self._threaded(function, lambda limit: invoke(function, self._handle, limit, *arguments), context, timeout)
 
 
 class Owned(ClientPart):

@@ -7,12 +7,12 @@ from typing import Iterable, Literal, Optional
 from ._arguments import Seconds, flag, optional_text, text
 from ._calls import Call, ClientPart
 from ._handle import Handle
-from ._invoke import Texts, new_strings, obtain, obtain_strings, obtain_text
+from ._invoke import Texts, new_strings, obtain_strings
 from ._library import lib
-from ._request import take_members, take_nothing
+from ._request import take_members, take_nothing, take_text
 from ._threaded import Threaded
 from .context import Context
-from .members import Member, copies_of
+from .members import Member
 
 
 def add_member(
@@ -23,20 +23,13 @@ def add_member(
     if not isinstance(peer_url, (str, bytes)) and isinstance(peer_url, Iterable):
         arguments = new_strings("peer_url", peer_url), learner
         return self._request(lib.etcd_members_add_with_urls_async, lambda future: take_members(future)[0], context, timeout, *arguments)
-    url = text("peer_url", peer_url)
-    if not learner:
-        return self._request(lib.etcd_members_add_async, lambda future: take_members(future)[0], context, timeout, url)
-
-    def run(limit: Handle) -> Member:
-        with obtain(lib.etcd_members_add_learner, self._handle, limit, url, free=lib.etcd_members_free) as added:
-            return copies_of(added)[0]
-
-    return self._threaded(lib.etcd_members_add_learner, run, context, timeout)
+    begin = lib.etcd_members_add_learner_async if learner else lib.etcd_members_add_async
+    return self._request(begin, lambda future: take_members(future)[0], context, timeout, text("peer_url", peer_url))
 
 
 def promote_member(self: ClientPart, member_id: str, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
     """Gives a vote to a learner that has caught up."""
-    return self._command(lib.etcd_members_promote, context, timeout, text("member_id", member_id))
+    return self._request(lib.etcd_members_promote_async, take_nothing, context, timeout, text("member_id", member_id))
 
 
 def update_member(
@@ -54,9 +47,7 @@ def stats(
     self: ClientPart, kind: Literal["self", "store", "leader"], *, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[str]:
     """The statistics of the v2 API, as JSON. Raises Unsupported over v3."""
-    return self._request(
-        lib.etcd_client_stats_async, lambda future: obtain_text(lib.etcd_future_take_string, future), context, timeout, text("kind", kind)
-    )
+    return self._request(lib.etcd_client_stats_async, take_text, context, timeout, text("kind", kind))
 
 
 def discover_srv(

@@ -20,7 +20,7 @@ from .hook import Hook, HookCall
 
 T = TypeVar("T")
 
-_WITHOUT_HOOK = "etcd_watcher_", "etcd_kv_watcher_", "etcd_mirror_", "etcd_registration_wait", "etcd_maintenance_snapshot"
+_WITHOUT_HOOK = "etcd_watcher_", "etcd_kv_watcher_", "etcd_mirror_", "etcd_registration_wait"
 _BAD_TRACEPARENT = "traceparent: was not sent; it has to look like 00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
 
 

@@ -8,7 +8,7 @@ from typing import Callable, Generic, Protocol, TypeVar
 from . import _constants, _scheduler, members, response
 from ._doorbell import SLICE_MS, Doorbell
 from ._handle import Function, Handle
-from ._invoke import ErrorHandle, invoke, obtain
+from ._invoke import ErrorHandle, invoke, obtain, obtain_text
 from ._library import freed_by, lib
 from ._loop_queue import LoopQueue
 from .errors import Error, Outcome, check, of_status
@@ -108,6 +108,10 @@ def take_bool(future: Handle) -> bool:
     value = c_bool()
     invoke(lib.etcd_future_take_bool, future, byref(value))
     return value.value
+
+
+def take_text(future: Handle) -> str:
+    return obtain_text(lib.etcd_future_take_string, future)
 
 
 def take_nothing(future: Handle) -> None:

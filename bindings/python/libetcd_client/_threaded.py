@@ -1,4 +1,4 @@
-"""Makes the library's functions that have no asynchronous form interruptible, by running them in a thread."""
+"""Makes snapshots, lookups in DNS and the close of a client interruptible, by running them in a thread. They have no future."""
 
 from __future__ import annotations
 

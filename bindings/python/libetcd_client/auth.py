@@ -48,12 +48,12 @@ def _is_enabled(self: ClientPart, *, context: Optional[Context] = None, timeout:
 def _revision(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[int]:
     """Rises with every change of users and roles. Needs etcd 3.5."""
 
-    def run(limit: Handle) -> int:
+    def take(future: Handle) -> int:
         revision = c_uint64()
-        invoke(lib.etcd_auth_revision, self._handle, limit, byref(revision))
+        invoke(lib.etcd_future_take_auth_revision, future, byref(revision))
         return revision.value
 
-    return self._threaded(lib.etcd_auth_revision, run, context, timeout)
+    return self._request(lib.etcd_auth_revision_async, take, context, timeout)
 
 
 def _add_user(
@@ -61,7 +61,7 @@ def _add_user(
 ) -> Call[None]:
     """With None as the password, the user can log in only with a certificate of that name."""
     if password is None:
-        return self._command(lib.etcd_auth_user_add_without_password, context, timeout, text("user", user))
+        return self._request(lib.etcd_auth_user_add_without_password_async, take_nothing, context, timeout, text("user", user))
     return self._request(lib.etcd_auth_user_add_async, take_nothing, context, timeout, text("user", user), text("password", password))
 
 
@@ -124,7 +124,7 @@ def _grant_range(
 ) -> Call[None]:
     """Permits a key or a range of the v3 API. The client's namespace does not apply."""
     arguments = text("role", role), *sized("key", key), *end_of_range(prefix, range_end), choice("permission", permission, _PERMISSIONS)
-    return self._command(lib.etcd_auth_role_grant_range, context, timeout, *arguments)
+    return self._request(lib.etcd_auth_role_grant_range_async, take_nothing, context, timeout, *arguments)
 
 
 def _revoke_range(
@@ -138,17 +138,17 @@ def _revoke_range(
     timeout: Optional[Seconds] = None,
 ) -> Call[None]:
     arguments = text("role", role), *sized("key", key), *end_of_range(prefix, range_end)
-    return self._command(lib.etcd_auth_role_revoke_range, context, timeout, *arguments)
+    return self._request(lib.etcd_auth_role_revoke_range_async, take_nothing, context, timeout, *arguments)
 
 
 def _role_ranges(
     self: ClientPart, role: str, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[list[RangePermission]]:
-    def run(limit: Handle) -> list[RangePermission]:
-        with obtain(lib.etcd_auth_role_ranges, self._handle, limit, text("role", role), free=lib.etcd_ranges_free) as ranges:
+    def take(future: Handle) -> list[RangePermission]:
+        with obtain(lib.etcd_future_take_ranges, future, free=lib.etcd_ranges_free) as ranges:
             return [_copy_range(ranges, index) for index in range(lib.etcd_ranges_len(ranges))]
 
-    return self._threaded(lib.etcd_auth_role_ranges, run, context, timeout)
+    return self._request(lib.etcd_auth_role_ranges_async, take, context, timeout, text("role", role))
 
 
 def _grant_paths(

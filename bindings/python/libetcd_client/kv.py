@@ -14,6 +14,7 @@ from ._help import spelled_out
 from ._invoke import obtain
 from ._kv_options import DeleteOptions, GetOptions, PutOptions, WatchOptions, delete_options, get_options, put_options
 from ._library import freed_by, lib
+from ._request import take_nothing
 from ._undelivered import Undelivered
 from .context import Context
 from .key_values import KVResponse, copy_response, responder_of
@@ -65,7 +66,8 @@ def _compact(
     self: ClientPart, revision: int, *, physical: bool = False, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[None]:
     """Discards the history before a revision. With `physical`, waits until it is removed from the database."""
-    return self._command(lib.etcd_kv_compact, context, timeout, integer("revision", revision), flag("physical", physical))
+    arguments = integer("revision", revision), flag("physical", physical)
+    return self._request(lib.etcd_kv_compact_async, take_nothing, context, timeout, *arguments)
 
 
 def _copy_page(decode: bool, page: Handle) -> KVResponse:

@@ -67,11 +67,11 @@ def _get(
 def _list(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[list[int]]:
     """The IDs of the leases that one member knows."""
 
-    def run(limit: Handle) -> list[int]:
-        with obtain(lib.etcd_lease_list, self._handle, limit, free=lib.etcd_leases_free) as leases:
+    def take(future: Handle) -> list[int]:
+        with obtain(lib.etcd_future_take_leases, future, free=lib.etcd_leases_free) as leases:
             return [lib.etcd_leases_get(leases, index) for index in range(lib.etcd_leases_len(leases))]
 
-    return self._threaded(lib.etcd_lease_list, run, context, timeout)
+    return self._request(lib.etcd_lease_list_async, take, context, timeout)
 
 
 def _take_lease(future: Handle) -> Lease:

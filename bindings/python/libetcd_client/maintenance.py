@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import enum
 import os
-from ctypes import byref, c_int64, c_uint32, string_at
+from ctypes import byref, c_int64, c_uint32
 from dataclasses import dataclass
 from typing import Callable, Literal, Optional, Union
 
@@ -15,6 +15,8 @@ from ._handle import Handle
 from ._invoke import invoke, obtain
 from ._library import lib
 from ._progress import reporting
+from ._request import take_nothing, take_text
+from ._threaded import Threaded
 from .context import Context
 from .members import strings
 
@@ -64,9 +66,8 @@ class Alarm:
 def _status(
     self: ClientPart, endpoint: Optional[str] = None, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[MemberStatus]:
-    def run(limit: Handle) -> MemberStatus:
-        url = optional_text("endpoint", endpoint)
-        with obtain(lib.etcd_maintenance_status, self._handle, limit, url, free=lib.etcd_member_status_free) as status:
+    def take(future: Handle) -> MemberStatus:
+        with obtain(lib.etcd_future_take_member_status, future, free=lib.etcd_member_status_free) as status:
             return MemberStatus(
                 member_id=lib.etcd_member_status_member_id(status).decode(),
                 cluster_id=lib.etcd_member_status_cluster_id(status).decode(),
@@ -86,13 +87,12 @@ def _status(
                 errors=strings(lib.etcd_member_status_errors(status)),
             )
 
-    return self._threaded(lib.etcd_maintenance_status, run, context, timeout)
+    return self._request(lib.etcd_maintenance_status_async, take, context, timeout, optional_text("endpoint", endpoint))
 
 
 def _defragment(self: ClientPart, endpoint: str, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
     """Returns a member's free space to its file system. By default there is no limit."""
-    function, url = lib.etcd_maintenance_defragment, text("endpoint", endpoint)
-    return self._unlimited(function, lambda limit: invoke(function, self._handle, limit, url), context, timeout)
+    return self._request(lib.etcd_maintenance_defragment_async, take_nothing, context, timeout, text("endpoint", endpoint))
 
 
 def _hash_kv(
@@ -106,21 +106,21 @@ def _hash_kv(
     """Hashes a member's history up to a revision; 0 is the newest."""
     arguments = optional_text("endpoint", endpoint), integer("revision", revision)
 
-    def run(limit: Handle) -> KVHash:
+    def take(future: Handle) -> KVHash:
         digest, hashed, compacted = c_uint32(), c_int64(), c_int64()
-        invoke(lib.etcd_maintenance_hash_kv, self._handle, limit, *arguments, byref(digest), byref(hashed), byref(compacted))
+        invoke(lib.etcd_future_take_hash, future, byref(digest), byref(hashed), byref(compacted))
         return KVHash(digest.value, hashed.value, compacted.value)
 
-    return self._threaded(lib.etcd_maintenance_hash_kv, run, context, timeout)
+    return self._request(lib.etcd_maintenance_hash_kv_async, take, context, timeout, *arguments)
 
 
 def _alarms(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[list[Alarm]]:
-    def run(limit: Handle) -> list[Alarm]:
-        with obtain(lib.etcd_maintenance_alarms, self._handle, limit, free=lib.etcd_alarms_free) as alarms:
+    def take(future: Handle) -> list[Alarm]:
+        with obtain(lib.etcd_future_take_alarms, future, free=lib.etcd_alarms_free) as alarms:
             indexes = range(lib.etcd_alarms_len(alarms))
             return [Alarm(lib.etcd_alarms_member_id(alarms, index).decode(), lib.etcd_alarms_type(alarms, index)) for index in indexes]
 
-    return self._threaded(lib.etcd_maintenance_alarms, run, context, timeout)
+    return self._request(lib.etcd_maintenance_alarms_async, take, context, timeout)
 
 
 def _disarm(
@@ -132,11 +132,12 @@ def _disarm(
     timeout: Optional[Seconds] = None,
 ) -> Call[None]:
     """Clears an alarm; without arguments, all."""
-    return self._command(lib.etcd_maintenance_disarm, context, timeout, optional_text("member_id", member_id), integer("type", type, 32))
+    arguments = optional_text("member_id", member_id), integer("type", type, 32)
+    return self._request(lib.etcd_maintenance_disarm_async, take_nothing, context, timeout, *arguments)
 
 
 def _move_leader(self: ClientPart, member_id: str, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
-    return self._command(lib.etcd_maintenance_move_leader, context, timeout, text("member_id", member_id))
+    return self._request(lib.etcd_maintenance_move_leader_async, take_nothing, context, timeout, text("member_id", member_id))
 
 
 def _downgrade(
@@ -149,12 +150,7 @@ def _downgrade(
 ) -> Call[str]:
     """Checks, starts or cancels a downgrade to a version such as "3.6". Returns the cluster's version."""
     arguments = choice("action", action, _DOWNGRADES), optional_text("version", version)
-
-    def run(limit: Handle) -> str:
-        with obtain(lib.etcd_maintenance_downgrade, self._handle, limit, *arguments, free=lib.etcd_string_free) as cluster_version:
-            return string_at(cluster_version).decode()
-
-    return self._threaded(lib.etcd_maintenance_downgrade, run, context, timeout)
+    return self._request(lib.etcd_maintenance_downgrade_async, take_text, context, timeout, *arguments)
 
 
 def _snapshot(
@@ -176,7 +172,7 @@ def _snapshot(
         with reporting(progress, limit, self._core) as callback:
             invoke(lib.etcd_maintenance_snapshot, self._handle, limit, *arguments, *callback)
 
-    return self._unlimited(lib.etcd_maintenance_snapshot, run, context, timeout)
+    return Threaded(run, context, timeout)
 
 
 class Maintenance(ClientPart):

@@ -84,9 +84,7 @@ module EtcdClient
     names = Arguments.text("domain", domain), Arguments.optional_text("service", service)
     function, *servers = name_servers ? [:etcd_discover_srv_at, Arguments.strings("name_servers", name_servers)] : :etcd_discover_srv
     Worker.run(context, timeout) do |limit|
-      place = Native.place
-      Error.check_call { |error| Native.send(function, limit, *servers, *names, place, error) }
-      Output.strings(place)
+      Output.of(function, limit, *servers, *names, free: :etcd_strings_free) { |endpoints| Member.strings(endpoints) }
     end
   end
 end

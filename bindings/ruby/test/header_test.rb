@@ -8,7 +8,6 @@ class HeaderTest < Minitest::Test
     /_clone\z/ => "results are copied into Ruby's objects",
     /\Aetcd_error_(is_\w+|detail(_in)?)\z/ => "the error's class, code, http_status and endpoints say it",
     /\Aetcd_(watcher_start|kv_watcher_start)\z/ => "a thread waits instead",
-    /\Aetcd_future_take_(string|strings|prefixes)\z/ => "the gem uses the blocking form of these calls",
     /\Aetcd_future_is_ready\z/ => "etcd_future_wait says it",
     /\Aetcd_queue_run_pending\z/ => "one thread polls each queue",
     /\Aetcd_client_auto_sync\z/ => "start_auto_sync, or sync in a loop",

@@ -61,13 +61,11 @@ class HookTest < V3Test
   def test_the_traceparent_is_sent_and_an_interrupted_call_ends_its_hook
     server = silent_server
     traced = hooked(url_of(server), protocol: 2, before_call: ->(call) { call.traceparent = TRACEPARENT })
-    [-> { traced.get("/a") }, -> { traced.stats("self") }].each do |call|
-      thread = quiet_thread(&call)
-      assert_includes patiently { accept_from(server).gets("\r\n\r\n") }, TRACEPARENT
-      thread.raise(IOError)
-      assert_raises(IOError) { thread.join }
-    end
-    assert_equal([["keys_get", false], ["client_stats", false]], @ended.map { |call| [call.operation, call.error.nil?] })
+    thread = quiet_thread { traced.get("/a") }
+    assert_includes patiently { accept_from(server).gets("\r\n\r\n") }, TRACEPARENT
+    thread.raise(IOError)
+    assert_raises(IOError) { thread.join }
+    assert_equal([["keys_get", false]], @ended.map { |call| [call.operation, call.error.nil?] })
   end
 
   def test_a_hook_that_fails_is_reported_and_the_write_succeeds

@@ -1,3 +1,4 @@
+require "tmpdir"
 require_relative "cluster"
 
 # What would go wrong if the C functions that run on a Worker ran on the calling thread.
@@ -11,10 +12,12 @@ class WorkerTest < V3Test
   def test_an_interrupt_ends_a_call_that_has_no_asynchronous_form
     server = silent_server
     silent = unlimited_client_of(server)
-    call = quiet_thread { silent.leases.list }
-    patiently { accept_from(server) }
-    call.raise(Interruption)
-    assert_raises(Interruption) { call.join(PATIENCE) }
+    Dir.mktmpdir do |folder|
+      call = quiet_thread { silent.maintenance.snapshot(silent.endpoints.first, "#{folder}/db") }
+      patiently { accept_from(server) }
+      call.raise(Interruption)
+      assert_raises(Interruption) { call.join(PATIENCE) }
+    end
   end
 
   def test_a_trap_at_the_start_of_a_lock_leaves_no_key

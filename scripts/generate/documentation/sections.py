@@ -109,7 +109,7 @@ SECTIONS = [
         names="etcd_auth_(enable|disable|status|revision)",
     ),
     Section("etcd_auth_user_add", "Users", "users, their passwords and their roles", files="admin/auth.rs"),
-    Section("etcd_auth_role_add", "Roles", "roles, and the keys that they may read and write", files="admin/roles.rs"),
+    Section("etcd_auth_role_add", "Roles", "roles, and the keys that they may read and write", files="admin/roles.rs admin/ranges.rs"),
     Section("etcd_strings_new", "Lists of strings", "lists of names and URLs, and texts", files="border/strings.rs"),
     Section(
         "etcd_future_wait", "Futures", "wait for a call that goes on by itself, and take its result",

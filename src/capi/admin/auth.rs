@@ -127,6 +127,30 @@ pub unsafe extern "C" fn etcd_auth_revision(
     )
 }
 
+/// Starts etcd_auth_revision asynchronously; see etcd_keys_get_async. Take the result with
+/// etcd_future_take_auth_revision.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_auth_revision_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+) -> *mut etcd_future {
+    call::start(c"auth_revision", client, context, |_| Ok(Call::read(Dispatcher::auth_revision)))
+}
+
+/// Like etcd_future_take_response, for etcd_auth_revision_async. `revision` may be NULL, and is 0 after a failure.
+///
+/// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+/// ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_future_take_auth_revision(
+    future: *mut etcd_future,
+    revision: *mut u64,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(revision, 0);
+    future::take(future, Some(Kind::AuthRevision), error, |value, _| out::put_with(revision, || value.into_object()))
+}
+
 unsafe fn add(user: *const c_char, password: *const c_char) -> Result<Call<()>> {
     let user = strings::owned_text("user", user)?;
     let password = strings::owned_text("password", password)?;
@@ -172,6 +196,11 @@ pub unsafe extern "C" fn etcd_auth_user_add_async(
     call::start(c"auth_user_add", client, context, |_| add(user, password))
 }
 
+unsafe fn add_without_password(user: *const c_char) -> Result<Call<()>> {
+    let user = strings::owned_text("user", user)?;
+    Ok(Call::write(|dispatcher| dispatcher.auth_user_add_without_password(user)))
+}
+
 /// Adds a user who has no password. A client acts as this user if it has no credentials, the common name of its
 /// certificate is the user's name, and etcd runs with --client-cert-auth. This call always speaks v3: grant the user's
 /// roles with a client that has ETCD_PROTOCOL_V3.
@@ -185,11 +214,18 @@ pub unsafe extern "C" fn etcd_auth_user_add_without_password(
     user: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let prepare = |_| {
-        let user = strings::owned_text("user", user)?;
-        Ok(Call::write(|dispatcher| dispatcher.auth_user_add_without_password(user)))
-    };
-    call::run(c"auth_user_add_without_password", client, context, error, prepare, call::no_value)
+    call::run(c"auth_user_add_without_password", client, context, error, |_| add_without_password(user), call::no_value)
+}
+
+/// Starts etcd_auth_user_add_without_password asynchronously; see etcd_keys_get_async. Take the status with
+/// etcd_future_take.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_auth_user_add_without_password_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    user: *const c_char,
+) -> *mut etcd_future {
+    call::start(c"auth_user_add_without_password", client, context, |_| add_without_password(user))
 }
 
 unsafe fn change_password(user: *const c_char, password: *const c_char) -> Result<Call<()>> {

@@ -5,9 +5,11 @@ use std::ptr;
 
 use super::member_status;
 use super::member_status::{etcd_member_status, id_text};
+use crate::capi::border::client_handle::Finished;
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
-use crate::capi::border::{call, guard};
+use crate::capi::border::future::etcd_future;
+use crate::capi::border::{call, future, guard};
 use crate::capi::client::etcd_client;
 use crate::capi::kv::arguments::{ETCD_ALARM_CORRUPT, ETCD_ALARM_NONE, ETCD_ALARM_NOSPACE, etcd_alarm_type};
 use crate::capi::status::etcd_status;
@@ -19,15 +21,21 @@ use crate::common::memory::SmallAllocations;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, strings};
 use crate::rt::callback;
-use crate::types::maintenance::{Alarm, Downgrade};
+use crate::types::maintenance::{Alarm, Downgrade, KvHash, MemberStatus};
+use crate::types::value::Kind;
 
 /// Called after each chunk of a snapshot, on the thread that saves it. `received` and `remaining` are bytes, and add up
 /// to the size of the file. To stop, cancel the context. Blocking calls return ETCD_ERR_WOULD_DEADLOCK. The callback must
 /// not throw or longjmp. If it forks, the child must exec or _exit instead of returning.
 pub type etcd_snapshot_fn = Option<unsafe extern "C" fn(user_data: *mut c_void, received: u64, remaining: u64)>;
 
+unsafe fn get_status(endpoint: *const c_char) -> Result<Call<MemberStatus>> {
+    let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
+    Ok(Call::read(|dispatcher| dispatcher.member_status(endpoint)).at_named_member())
+}
+
 /// Gets what one member reports about itself. This needs no quorum. If `status` is not NULL, the caller frees it with
-/// etcd_member_status_free. Like all maintenance calls, it speaks v3, blocks, and may be called from any thread.
+/// etcd_member_status_free. Like all maintenance calls, it speaks v3, and may be called from any thread.
 ///
 /// `endpoint` is the member's URL, or NULL for the first endpoint that responds. A URL that is not among the client's
 /// endpoints receives the client's credentials only if the server there demands a user, and not in plain text if all
@@ -50,13 +58,41 @@ pub unsafe extern "C" fn etcd_maintenance_status(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(status, ptr::null_mut());
-    let prepare = |_| {
-        let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
-        Ok(Call::read(|dispatcher| dispatcher.member_status(endpoint)))
-    };
-    call::run(c"maintenance_status", client, context, error, prepare, |reported, _| {
-        out::put_with(status, || member_status::give(reported))
+    let put = |reported, _: Finished<'_>| out::put_with(status, || member_status::give(reported));
+    call::run(c"maintenance_status", client, context, error, |_| get_status(endpoint), put)
+}
+
+/// Starts etcd_maintenance_status asynchronously; see etcd_kv_get_async. Take the result with
+/// etcd_future_take_member_status.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_maintenance_status_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    endpoint: *const c_char,
+) -> *mut etcd_future {
+    call::start(c"maintenance_status", client, context, |_| get_status(endpoint))
+}
+
+/// Like etcd_future_take_response, for etcd_maintenance_status_async. `status` may be NULL; otherwise the caller frees
+/// it with etcd_member_status_free.
+///
+/// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+/// ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_future_take_member_status(
+    future: *mut etcd_future,
+    status: *mut *mut etcd_member_status,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(status, ptr::null_mut());
+    future::take(future, Some(Kind::MemberStatus), error, |value, _| {
+        out::put_with(status, || member_status::give(value.into_object()?))
     })
+}
+
+unsafe fn defragment(endpoint: *const c_char) -> Result<Call<()>> {
+    let endpoint = strings::owned_text("endpoint", endpoint)?;
+    Ok(Call::write(|dispatcher| dispatcher.defragment(endpoint)).at_named_member().without_default_timeout())
 }
 
 /// Rewrites one member's database, which returns the space that compaction has freed to the file system. The member
@@ -74,11 +110,28 @@ pub unsafe extern "C" fn etcd_maintenance_defragment(
     endpoint: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let prepare = |_| {
-        let endpoint = strings::owned_text("endpoint", endpoint)?;
-        Ok(Call::write(|dispatcher| dispatcher.defragment(endpoint)))
-    };
-    call::run(c"maintenance_defragment", client, context, error, prepare, call::no_value)
+    call::run(c"maintenance_defragment", client, context, error, |_| defragment(endpoint), call::no_value)
+}
+
+/// Starts etcd_maintenance_defragment asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_maintenance_defragment_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    endpoint: *const c_char,
+) -> *mut etcd_future {
+    call::start(c"maintenance_defragment", client, context, |_| defragment(endpoint))
+}
+
+unsafe fn hash_kv(endpoint: *const c_char, revision: i64) -> Result<Call<KvHash>> {
+    let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
+    Ok(Call::read(move |dispatcher| dispatcher.hash_kv(endpoint, revision)).at_named_member())
+}
+
+unsafe fn put_hash(hashed: KvHash, hash: *mut u32, hash_revision: *mut i64, compact_revision: *mut i64) {
+    out::put(hash, hashed.hash);
+    out::put(hash_revision, hashed.revision);
+    out::put(compact_revision, hashed.compact_revision);
 }
 
 /// Hashes one member's keys and their history up to `revision`; 0 means the newest. `hash_revision` receives the
@@ -100,19 +153,48 @@ pub unsafe extern "C" fn etcd_maintenance_hash_kv(
     compact_revision: *mut i64,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    out::put(hash, 0);
-    out::put(hash_revision, 0);
-    out::put(compact_revision, 0);
-    let prepare = |_| {
-        let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
-        Ok(Call::read(move |dispatcher| dispatcher.hash_kv(endpoint, revision)))
-    };
+    put_hash(KvHash::default(), hash, hash_revision, compact_revision);
+    let prepare = |_| hash_kv(endpoint, revision);
     call::run(c"maintenance_hash_kv", client, context, error, prepare, |hashed, _| {
-        out::put(hash, hashed.hash);
-        out::put(hash_revision, hashed.revision);
-        out::put(compact_revision, hashed.compact_revision);
+        put_hash(hashed, hash, hash_revision, compact_revision);
         Ok(())
     })
+}
+
+/// Starts etcd_maintenance_hash_kv asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_hash.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_maintenance_hash_kv_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    endpoint: *const c_char,
+    revision: i64,
+) -> *mut etcd_future {
+    call::start(c"maintenance_hash_kv", client, context, |_| hash_kv(endpoint, revision))
+}
+
+/// Like etcd_future_take_response, for etcd_maintenance_hash_kv_async. Each output may be NULL, and is 0 after a
+/// failure.
+///
+/// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+/// ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_future_take_hash(
+    future: *mut etcd_future,
+    hash: *mut u32,
+    hash_revision: *mut i64,
+    compact_revision: *mut i64,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    put_hash(KvHash::default(), hash, hash_revision, compact_revision);
+    future::take(future, Some(Kind::Hash), error, |value, _| {
+        put_hash(value.into_object()?, hash, hash_revision, compact_revision);
+        Ok(())
+    })
+}
+
+unsafe fn move_leader(member_id: *const c_char) -> Result<Call<()>> {
+    let member_id = strings::owned_text("member_id", member_id)?;
+    Ok(Call::write(|dispatcher| dispatcher.move_leader(member_id)))
 }
 
 /// Makes a member the leader, and returns when it leads. Only the current leader can do that: the call looks for it
@@ -129,11 +211,17 @@ pub unsafe extern "C" fn etcd_maintenance_move_leader(
     member_id: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let prepare = |_| {
-        let member_id = strings::owned_text("member_id", member_id)?;
-        Ok(Call::write(|dispatcher| dispatcher.move_leader(member_id)))
-    };
-    call::run(c"maintenance_move_leader", client, context, error, prepare, call::no_value)
+    call::run(c"maintenance_move_leader", client, context, error, |_| move_leader(member_id), call::no_value)
+}
+
+/// Starts etcd_maintenance_move_leader asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_maintenance_move_leader_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    member_id: *const c_char,
+) -> *mut etcd_future {
+    call::start(c"maintenance_move_leader", client, context, |_| move_leader(member_id))
 }
 
 /// A step of a downgrade: ETCD_DOWNGRADE_VALIDATE, ETCD_DOWNGRADE_ENABLE or ETCD_DOWNGRADE_CANCEL.
@@ -146,6 +234,16 @@ pub const ETCD_DOWNGRADE_ENABLE: etcd_downgrade_action = 1;
 /// Gives up a downgrade. Since 3.6, etcd reports success also if there was none, or if it could not cancel it: check
 /// with etcd_member_status_is_downgrading.
 pub const ETCD_DOWNGRADE_CANCEL: etcd_downgrade_action = 2;
+
+unsafe fn downgrade(action: etcd_downgrade_action, version: *const c_char) -> Result<Call<String>> {
+    let step = match action {
+        ETCD_DOWNGRADE_VALIDATE => Downgrade::Validate(strings::owned_text("version", version)?),
+        ETCD_DOWNGRADE_ENABLE => Downgrade::Enable(strings::owned_text("version", version)?),
+        ETCD_DOWNGRADE_CANCEL => Downgrade::Cancel,
+        _ => return Err(Error::invalid_argument("action", format_args!("{action} is not one of the constants"))),
+    };
+    Ok(Call::new(action != ETCD_DOWNGRADE_VALIDATE, |dispatcher| dispatcher.downgrade(step)))
+}
 
 /// Checks, starts or cancels a downgrade of the cluster to `version`, which is the previous minor version, such as
 /// "3.6". ETCD_DOWNGRADE_CANCEL ignores `version`. This needs a quorum, etcd 3.5, and the role root while authentication
@@ -169,19 +267,22 @@ pub unsafe extern "C" fn etcd_maintenance_downgrade(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(cluster_version, ptr::null_mut());
-    let prepare = |_| {
-        let step = match action {
-            ETCD_DOWNGRADE_VALIDATE => Downgrade::Validate(strings::owned_text("version", version)?),
-            ETCD_DOWNGRADE_ENABLE => Downgrade::Enable(strings::owned_text("version", version)?),
-            ETCD_DOWNGRADE_CANCEL => Downgrade::Cancel,
-            _ => return Err(Error::invalid_argument("action", format_args!("{action} is not one of the constants"))),
-        };
-        let run = |dispatcher: Dispatcher| dispatcher.downgrade(step);
-        Ok(if action == ETCD_DOWNGRADE_VALIDATE { Call::read(run) } else { Call::write(run) })
-    };
+    let prepare = |_| downgrade(action, version);
     call::run(c"maintenance_downgrade", client, context, error, prepare, |version, _| {
         out::put_with(cluster_version, || strings::large_c_string(&version, "a version").map(strings::give))
     })
+}
+
+/// Starts etcd_maintenance_downgrade asynchronously; see etcd_kv_get_async. Take the result with
+/// etcd_future_take_string.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_maintenance_downgrade_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    action: etcd_downgrade_action,
+    version: *const c_char,
+) -> *mut etcd_future {
+    call::start(c"maintenance_downgrade", client, context, |_| downgrade(action, version))
 }
 
 /// Saves one member's database in the file `path`, for `etcdutl snapshot restore`. The namespace does not apply. Memory
@@ -269,6 +370,42 @@ pub unsafe extern "C" fn etcd_maintenance_alarms(
     )
 }
 
+/// Starts etcd_maintenance_alarms asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_alarms.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_maintenance_alarms_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+) -> *mut etcd_future {
+    call::start(c"maintenance_alarms", client, context, |_| Ok(Call::read(Dispatcher::alarms)))
+}
+
+/// Like etcd_future_take_response, for etcd_maintenance_alarms_async. `alarms` may be NULL; otherwise the caller frees
+/// it with etcd_alarms_free.
+///
+/// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+/// ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_future_take_alarms(
+    future: *mut etcd_future,
+    alarms: *mut *mut etcd_alarms,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(alarms, ptr::null_mut());
+    future::take(future, Some(Kind::Alarms), error, |value, _| {
+        out::put_with(alarms, || give(&value.into_object::<Vec<_>>()?))
+    })
+}
+
+unsafe fn disarm(member_id: *const c_char, alarm: etcd_alarm_type) -> Result<Call<()>> {
+    let member_id = strings::optional_text("member_id", member_id)?.map(str::to_owned);
+    let kind = match alarm {
+        ETCD_ALARM_NONE => None,
+        ETCD_ALARM_NOSPACE | ETCD_ALARM_CORRUPT => Some(alarm),
+        _ => return Err(Error::invalid_argument("alarm", format_args!("{alarm} is not one of the constants"))),
+    };
+    Ok(Call::write(move |dispatcher| dispatcher.disarm(member_id, kind)))
+}
+
 /// Disarms alarms. A NULL member_id means every member, and ETCD_ALARM_NONE every type. It is no error if none matches.
 /// etcd raises an alarm again while its cause remains. Alarms are disarmed one by one: a failure after the first has
 /// the outcome ETCD_MAYBE_APPLIED.
@@ -283,16 +420,18 @@ pub unsafe extern "C" fn etcd_maintenance_disarm(
     alarm: etcd_alarm_type,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let prepare = |_| {
-        let member_id = strings::optional_text("member_id", member_id)?.map(str::to_owned);
-        let kind = match alarm {
-            ETCD_ALARM_NONE => None,
-            ETCD_ALARM_NOSPACE | ETCD_ALARM_CORRUPT => Some(alarm),
-            _ => return Err(Error::invalid_argument("alarm", format_args!("{alarm} is not one of the constants"))),
-        };
-        Ok(Call::write(move |dispatcher| dispatcher.disarm(member_id, kind)))
-    };
-    call::run(c"maintenance_disarm", client, context, error, prepare, call::no_value)
+    call::run(c"maintenance_disarm", client, context, error, |_| disarm(member_id, alarm), call::no_value)
+}
+
+/// Starts etcd_maintenance_disarm asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_maintenance_disarm_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    member_id: *const c_char,
+    alarm: etcd_alarm_type,
+) -> *mut etcd_future {
+    call::start(c"maintenance_disarm", client, context, |_| disarm(member_id, alarm))
 }
 
 /// Returns the number of alarms, or 0 if alarms is NULL.

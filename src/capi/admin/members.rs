@@ -187,6 +187,17 @@ pub unsafe extern "C" fn etcd_members_add_learner(
     )
 }
 
+/// Starts etcd_members_add_learner asynchronously; see etcd_keys_get_async. Take the result with
+/// etcd_future_take_members.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_members_add_learner_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    peer_url: *const c_char,
+) -> *mut etcd_future {
+    call::start(c"members_add_learner", client, context, |_| add(peer_url, true))
+}
+
 unsafe fn add_with_urls(peer_urls: *const etcd_strings, learner: c_int) -> Result<Call<Member>> {
     let peer_urls = string_list::owned("peer_urls", peer_urls)?;
     Ok(Call::write(move |dispatcher| dispatcher.members_add("peer_urls", peer_urls, learner != 0)))
@@ -224,6 +235,11 @@ pub unsafe extern "C" fn etcd_members_add_with_urls_async(
     call::start(c"members_add_with_urls", client, context, |_| add_with_urls(peer_urls, learner))
 }
 
+unsafe fn promote(member_id: *const c_char) -> Result<Call<()>> {
+    let member_id = strings::owned_text("member_id", member_id)?;
+    Ok(Call::write(|dispatcher| dispatcher.members_promote(member_id)))
+}
+
 /// Makes a learner a voting member. This call always speaks v3.
 ///
 /// Statuses as for etcd_members_add.
@@ -237,11 +253,17 @@ pub unsafe extern "C" fn etcd_members_promote(
     member_id: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let prepare = |_| {
-        let member_id = strings::owned_text("member_id", member_id)?;
-        Ok(Call::write(|dispatcher| dispatcher.members_promote(member_id)))
-    };
-    call::run(c"members_promote", client, context, error, prepare, call::no_value)
+    call::run(c"members_promote", client, context, error, |_| promote(member_id), call::no_value)
+}
+
+/// Starts etcd_members_promote asynchronously; see etcd_keys_get_async. Take the status with etcd_future_take.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_members_promote_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    member_id: *const c_char,
+) -> *mut etcd_future {
+    call::start(c"members_promote", client, context, |_| promote(member_id))
 }
 
 unsafe fn remove(member_id: *const c_char) -> Result<Call<()>> {
@@ -339,7 +361,7 @@ pub unsafe extern "C" fn etcd_members_leader_async(
     call::start(c"members_leader", client, context, |_| Ok(Call::read(Dispatcher::members_leader)))
 }
 
-/// Like etcd_future_take_response, for etcd_members_list_async, etcd_members_add_async and etcd_members_leader_async.
+/// Like etcd_future_take_response, for the calls that list or add members, and for etcd_members_leader_async.
 /// `members` may be NULL. The caller frees the list with etcd_members_free.
 ///
 /// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,

@@ -9,4 +9,5 @@ pub mod auth;
 pub mod maintenance;
 pub mod member_status;
 pub mod members;
+pub mod ranges;
 pub mod roles;

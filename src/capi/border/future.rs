@@ -55,6 +55,12 @@ fn take_function(kind: Kind) -> &'static str {
         Kind::Session => "etcd_future_take_session",
         Kind::Lock => "etcd_future_take_lock",
         Kind::Revision => "etcd_future_take_revision",
+        Kind::AuthRevision => "etcd_future_take_auth_revision",
+        Kind::Leases => "etcd_future_take_leases",
+        Kind::Ranges => "etcd_future_take_ranges",
+        Kind::MemberStatus => "etcd_future_take_member_status",
+        Kind::Hash => "etcd_future_take_hash",
+        Kind::Alarms => "etcd_future_take_alarms",
         Kind::Nothing => "etcd_future_take",
     }
 }

@@ -166,11 +166,11 @@ pub unsafe extern "C" fn etcd_future_take_bool(
     future::take(future, Some(Kind::Bool), error, |flag, _| out::put_with(value, || flag.try_into()))
 }
 
-unsafe fn put_stats(output: *mut *mut c_char, len: *mut usize, json: &str) -> Result<()> {
+unsafe fn put_text(output: *mut *mut c_char, len: *mut usize, text: &str) -> Result<()> {
     out::put_with(output, || {
-        let json = strings::large_c_string(json, "statistics")?;
-        out::put(len, json.count_bytes());
-        Ok(strings::give(json))
+        let text = strings::large_c_string(text, "the text of a response")?;
+        out::put(len, text.count_bytes());
+        Ok(strings::give(text))
     })
 }
 
@@ -202,7 +202,7 @@ pub unsafe extern "C" fn etcd_client_stats(
     out::put(json, ptr::null_mut());
     out::put(len, 0);
     let prepare = |_| guard::present("json", json).and_then(|()| stats(kind));
-    call::run(c"client_stats", client, context, error, prepare, |text, _| put_stats(json, len, &text))
+    call::run(c"client_stats", client, context, error, prepare, |text, _| put_text(json, len, &text))
 }
 
 /// Starts etcd_client_stats asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_string.
@@ -215,8 +215,8 @@ pub unsafe extern "C" fn etcd_client_stats_async(
     call::start(c"client_stats", client, context, |_| stats(kind))
 }
 
-/// Like etcd_future_take_response, for etcd_client_stats_async. The caller frees `text` with etcd_string_free. `len`
-/// receives its length without the NUL. Either output may be NULL.
+/// Like etcd_future_take_response, for etcd_client_stats_async and etcd_maintenance_downgrade_async. The caller frees
+/// `text` with etcd_string_free. `len` receives its length without the NUL. Either output may be NULL.
 ///
 /// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
 /// ETCD_ERR_FORKED or ETCD_ERR_PANIC.
@@ -229,7 +229,7 @@ pub unsafe extern "C" fn etcd_future_take_string(
 ) -> etcd_status {
     out::put(text, ptr::null_mut());
     out::put(len, 0);
-    future::take(future, Some(Kind::String), error, |value, _| put_stats(text, len, &String::try_from(value)?))
+    future::take(future, Some(Kind::String), error, |value, _| put_text(text, len, &String::try_from(value)?))
 }
 
 /// Called when the cluster has become unreachable, or reachable again. `reason` is NULL if it is reachable. Otherwise

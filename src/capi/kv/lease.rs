@@ -203,6 +203,10 @@ pub unsafe extern "C" fn etcd_future_take_lease_info(
     future::take(future, Some(Kind::LeaseInfo), error, |value, _| put_info(value.into_object()?, info))
 }
 
+fn list() -> Call<Vec<i64>> {
+    lease_call(LeaseCall::List, Value::into_object)
+}
+
 /// Lists the leases of the cluster as one member knows them, so the list can lag behind. `leases` may be NULL;
 /// otherwise the caller frees it with etcd_leases_free. The context, threads and other statuses are as for
 /// etcd_lease_grant.
@@ -216,9 +220,39 @@ pub unsafe extern "C" fn etcd_lease_list(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(leases, ptr::null_mut());
-    let prepare = |_| Ok(lease_call(LeaseCall::List, Ok));
-    call::run(c"lease_list", client, context, error, prepare, |listed, _| {
-        out::put_with(leases, || listed.into_object().map(handle::give))
+    call::run(
+        c"lease_list",
+        client,
+        context,
+        error,
+        |_| Ok(list()),
+        |ids, _| out::put_with(leases, || Ok(handle::give(ids))),
+    )
+}
+
+/// Starts etcd_lease_list asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_leases.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lease_list_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+) -> *mut etcd_future {
+    call::start(c"lease_list", client, context, |_| Ok(list()))
+}
+
+/// Like etcd_future_take_response, for etcd_lease_list_async. `leases` may be NULL; otherwise the caller frees it with
+/// etcd_leases_free.
+///
+/// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+/// ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_future_take_leases(
+    future: *mut etcd_future,
+    leases: *mut *mut etcd_leases,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(leases, ptr::null_mut());
+    future::take(future, Some(Kind::Leases), error, |value, _| {
+        out::put_with(leases, || value.into_object().map(handle::give))
     })
 }
 

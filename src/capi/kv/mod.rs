@@ -230,6 +230,10 @@ pub unsafe extern "C" fn etcd_kv_commit_async(
     start(c"kv_commit", client, context, || builder::required("txn", txn).map(KvCall::Commit))
 }
 
+fn compact(revision: i64, physical: c_int) -> Result<KvCall<'static>> {
+    Ok(KvCall::Compact { revision: non_negative("revision", revision)?, physical: physical != 0 })
+}
+
 /// Discards the history before `revision`, in the whole store and not only in the client's namespace. If `physical` is
 /// nonzero, waits until the member has removed it from its database. Context and threads are as for etcd_kv_get.
 ///
@@ -244,8 +248,18 @@ pub unsafe extern "C" fn etcd_kv_compact(
     physical: c_int,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let arguments = || Ok(KvCall::Compact { revision: non_negative("revision", revision)?, physical: physical != 0 });
-    run(c"kv_compact", client, context, ptr::null_mut(), error, arguments)
+    run(c"kv_compact", client, context, ptr::null_mut(), error, || compact(revision, physical))
+}
+
+/// Starts etcd_kv_compact asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_compact_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    revision: i64,
+    physical: c_int,
+) -> *mut etcd_future {
+    start(c"kv_compact", client, context, || compact(revision, physical))
 }
 
 /// Like etcd_future_take_response, for etcd_kv_get_async and the other key-value calls. `response` may be NULL. The

@@ -153,12 +153,35 @@ static void no_queue_at_all(etcd_client *client)
     CHECK(self.called == 50 && self.dropped == 50, "all are told before close returns (%d, %d)", self.called, self.dropped);
 }
 
+/* There are more of them than places in any queue of calls. */
+static void calls_to_a_member_that_hangs_keep_no_others_waiting(etcd_client *client)
+{
+    enum { COUNT = 300 };
+    etcd_future *hanging[COUNT];
+    etcd_future *healthy;
+    test_server member;
+    int index;
+    server_hang(&member);
+    for (index = 0; index < COUNT; index++) hanging[index] = etcd_maintenance_status_async(client, NULL, member.url);
+    healthy = etcd_maintenance_status_async(client, NULL, NULL);
+    if (etcd_future_wait(healthy, -1) != ETCD_OK) bail_out("cannot wait");
+    CHECK_STATUS(ETCD_OK, etcd_future_take_member_status(healthy, NULL, &error), &error, "another member answers");
+    CHECK(!etcd_future_is_ready(hanging[0]), "before the first call has given up");
+    etcd_future_free(healthy);
+    for (index = 0; index < COUNT; index++) {
+        etcd_future_cancel(hanging[index]);
+        etcd_future_free(hanging[index]);
+    }
+    server_stop(&member);
+}
+
 int main(void)
 {
     etcd_client *client = test_client();
     a_loop_of_ones_own(client);
     a_watch_that_stops_itself(client);
     frees_in_any_order();
+    calls_to_a_member_that_hangs_keep_no_others_waiting(client);
     remove_test_keys(client);
     no_queue_at_all(client);
     etcd_client_free(client);

@@ -187,12 +187,21 @@
     {
         return detail::call_c<std::uint64_t>(ETCD_CLIENT_HPP_NAMED(etcd_auth_revision), c(), context);
     }
+    future<std::uint64_t> auth_revision_async(const etcd::context& context = {}) const
+    {
+        return detail::begin_c<std::uint64_t>(ETCD_CLIENT_HPP_NAMED(etcd_auth_revision_async), c(), context);
+    }
 
     /// Adds a user who logs in with the common name of a certificate.
     result<void> auth_user_add_without_password(std::string_view user, const etcd::context& context = {}) const
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_user_add_without_password), c(), context,
                                     detail::text(user, user_has_nul));
+    }
+    future<void> auth_user_add_without_password_async(std::string_view user, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_user_add_without_password_async), c(), context,
+                                     detail::text(user, user_has_nul));
     }
 
     /// Grants a role of v3 a permission on whole keys: the namespace does not apply.
@@ -203,6 +212,13 @@
                                     detail::text(role, role_has_nul), range.key_.data(), range.key_.size(), range.end_data(),
                                     range.end_size(), permission);
     }
+    future<void> auth_role_grant_range_async(std::string_view role, const key_range& range, permission permission,
+                                             const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_grant_range_async), c(), context,
+                                     detail::text(role, role_has_nul), range.key_.data(), range.key_.size(), range.end_data(),
+                                     range.end_size(), permission);
+    }
 
     /// Revokes a role's permission on exactly this range.
     result<void> auth_role_revoke_range(std::string_view role, const key_range& range, const etcd::context& context = {}) const
@@ -211,10 +227,22 @@
                                     detail::text(role, role_has_nul), range.key_.data(), range.key_.size(), range.end_data(),
                                     range.end_size());
     }
+    future<void> auth_role_revoke_range_async(std::string_view role, const key_range& range,
+                                              const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_revoke_range_async), c(), context,
+                                     detail::text(role, role_has_nul), range.key_.data(), range.key_.size(), range.end_data(),
+                                     range.end_size());
+    }
 
     /// Lists a role's permissions.
     result<range_permissions> auth_role_ranges(std::string_view role, const etcd::context& context = {}) const
     {
         return detail::call_c<range_permissions>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_ranges), c(), context,
                                                  detail::text(role, role_has_nul));
+    }
+    future<range_permissions> auth_role_ranges_async(std::string_view role, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<range_permissions>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_ranges_async), c(), context,
+                                                  detail::text(role, role_has_nul));
     }

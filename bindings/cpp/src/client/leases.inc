@@ -57,6 +57,10 @@
     {
         return detail::call_c<leases>(ETCD_CLIENT_HPP_NAMED(etcd_lease_list), c(), context);
     }
+    future<leases> lease_list_async(const etcd::context& context = {}) const
+    {
+        return detail::begin_c<leases>(ETCD_CLIENT_HPP_NAMED(etcd_lease_list_async), c(), context);
+    }
 
     /// Grants a lease that renews itself (etcd_session_new). The context limits this call, not the session.
     result<etcd::session> session(duration ttl = std::chrono::seconds(60), const etcd::context& context = {}) const

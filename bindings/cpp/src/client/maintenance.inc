@@ -6,12 +6,22 @@
         return detail::call_c<member_status>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_status), c(), context,
                                              detail::optional_text(endpoint, url_has_nul));
     }
+    future<member_status> maintenance_status_async(std::string_view endpoint = {}, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<member_status>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_status_async), c(), context,
+                                              detail::optional_text(endpoint, url_has_nul));
+    }
 
     /// Rewrites a member's database. The member serves nothing meanwhile. Without a context there is no time limit.
     result<void> maintenance_defragment(std::string_view endpoint, const etcd::context& context = {}) const
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_defragment), c(), context,
                                     detail::text(endpoint, url_has_nul));
+    }
+    future<void> maintenance_defragment_async(std::string_view endpoint, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_defragment_async), c(), context,
+                                     detail::text(endpoint, url_has_nul));
     }
 
     /// Hashes a member's keys up to a revision; 0 = the newest.
@@ -21,12 +31,23 @@
         return detail::call_c<kv_hash>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_hash_kv), c(), context,
                                        detail::optional_text(endpoint, url_has_nul), revision);
     }
+    future<kv_hash> maintenance_hash_kv_async(std::string_view endpoint = {}, std::int64_t revision = 0,
+                                              const etcd::context& context = {}) const
+    {
+        return detail::begin_c<kv_hash>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_hash_kv_async), c(), context,
+                                        detail::optional_text(endpoint, url_has_nul), revision);
+    }
 
     /// Makes a member the leader of the cluster.
     result<void> maintenance_move_leader(std::string_view member_id, const etcd::context& context = {}) const
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_move_leader), c(), context,
                                     detail::text(member_id, id_has_nul));
+    }
+    future<void> maintenance_move_leader_async(std::string_view member_id, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_move_leader_async), c(), context,
+                                     detail::text(member_id, id_has_nul));
     }
 
     /// Checks, starts or cancels a downgrade to a version such as "3.6". Returns the cluster's version.
@@ -41,11 +62,21 @@
         };
         return detail::call<std::string>("etcd_maintenance_downgrade", run, target);
     }
+    future<std::string> maintenance_downgrade_async(downgrade_action action, std::string_view version = {},
+                                                    const etcd::context& context = {}) const
+    {
+        return detail::begin_c<std::string>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_downgrade_async), c(), context, action,
+                                            detail::text(version, "version: it holds a NUL, which cannot be passed on"));
+    }
 
     /// Lists the raised alarms.
     result<alarms> maintenance_alarms(const etcd::context& context = {}) const
     {
         return detail::call_c<alarms>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_alarms), c(), context);
+    }
+    future<alarms> maintenance_alarms_async(const etcd::context& context = {}) const
+    {
+        return detail::begin_c<alarms>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_alarms_async), c(), context);
     }
 
     /// Disarms alarms. "" means every member, and alarm_type::none every type.
@@ -54,6 +85,12 @@
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_disarm), c(), context,
                                     detail::optional_text(member_id, id_has_nul), type);
+    }
+    future<void> maintenance_disarm_async(std::string_view member_id = {}, alarm_type type = alarm_type::none,
+                                          const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_disarm_async), c(), context,
+                                     detail::optional_text(member_id, id_has_nul), type);
     }
 
     /// Saves a member's database in a file, completely or not at all. Without a context there is no time limit.

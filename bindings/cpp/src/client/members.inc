@@ -61,6 +61,11 @@
         return detail::call_c<members>(ETCD_CLIENT_HPP_NAMED(etcd_members_add_learner), c(), context,
                                        detail::text(peer_url, url_has_nul));
     }
+    future<members> members_add_learner_async(std::string_view peer_url, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<members>(ETCD_CLIENT_HPP_NAMED(etcd_members_add_learner_async), c(), context,
+                                        detail::text(peer_url, url_has_nul));
+    }
 
     /// Like members_add, or with `learner` like members_add_learner, for a member with several peer URLs.
     result<members> members_add_with_urls(const strings& peer_urls, bool learner = false,
@@ -81,4 +86,9 @@
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_members_promote), c(), context,
                                     detail::text(member_id, id_has_nul));
+    }
+    future<void> members_promote_async(std::string_view member_id, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_members_promote_async), c(), context,
+                                     detail::text(member_id, id_has_nul));
     }

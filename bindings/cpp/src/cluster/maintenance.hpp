@@ -79,3 +79,20 @@ struct alarms_access {
 
 /// The raised alarms of a cluster.
 using alarms = detail::owned_range<detail::alarms_access>;
+
+namespace detail {
+
+inline result<member_status> take_result(etcd_future* future, taken<member_status>)
+{
+    return call_c<member_status>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_member_status), future);
+}
+inline result<kv_hash> take_result(etcd_future* future, taken<kv_hash>)
+{
+    return call_c<kv_hash>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_hash), future);
+}
+inline result<alarms> take_result(etcd_future* future, taken<alarms>)
+{
+    return call_c<alarms>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_alarms), future);
+}
+
+} // namespace detail

@@ -23,3 +23,12 @@ struct permissions_access {
 
 /// The permissions of a role, ordered by key.
 using range_permissions = detail::owned_range<detail::permissions_access>;
+
+namespace detail {
+
+inline result<range_permissions> take_result(etcd_future* future, taken<range_permissions>)
+{
+    return call_c<range_permissions>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_ranges), future);
+}
+
+} // namespace detail

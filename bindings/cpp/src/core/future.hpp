@@ -35,6 +35,10 @@ inline result<std::int64_t> take_result(etcd_future* future, taken<std::int64_t>
 {
     return call_c<std::int64_t>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_revision), future);
 }
+inline result<std::uint64_t> take_result(etcd_future* future, taken<std::uint64_t>)
+{
+    return call_c<std::uint64_t>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_auth_revision), future);
+}
 inline result<std::string> take_result(etcd_future* future, taken<std::string>)
 {
     return call_c<std::string>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_string), future);

@@ -142,6 +142,11 @@ public:
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_kv_compact), client_, context, revision, detail::flag(physical));
     }
+    future<void> compact_async(std::int64_t revision, bool physical = false, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_kv_compact_async), client_, context, revision,
+                                     detail::flag(physical));
+    }
 
     /// Creates a scan of the keys that get would return. `page_size` is the most keys of a page; 0 lets the library
     /// choose.

@@ -161,6 +161,10 @@ inline result<lease_info> take_result(etcd_future* future, taken<lease_info>)
 {
     return call_c<lease_info>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_lease_info), future);
 }
+inline result<leases> take_result(etcd_future* future, taken<leases>)
+{
+    return call_c<leases>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_leases), future);
+}
 inline result<session> take_result(etcd_future* future, taken<session>)
 {
     return call_c<session>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_session), future);

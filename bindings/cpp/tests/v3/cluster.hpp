@@ -17,6 +17,28 @@ static void roles_have_ranges(const etcd::client& client)
     CHECK(revision ? *revision > 1 : revision.error().status() == etcd::status::unsupported, "the revision rose, unless etcd is 3.4");
 }
 
+static void administration_has_futures(const etcd::client& client)
+{
+    const std::string name = "cpp-future-" + std::to_string(getpid());
+    const auto range = etcd::key_range::between("a", "b");
+    client.auth_role_add(name).value();
+    client.auth_role_grant_range_async(name, range, etcd::permission::read).await().value();
+    const auto ranges = client.auth_role_ranges_async(name).await().value();
+    CHECK(ranges[0].range_end == "b", "a future brings ranges");
+    CHECK_SUCCESS(client.auth_role_revoke_range_async(name, range).await(), "and revokes one");
+    client.auth_role_remove(name).value();
+    const auto changes = client.auth_revision_async().await();
+    CHECK(changes ? *changes > 1 : changes.error().status() == etcd::status::unsupported, "it brings the revision of the roles");
+
+    const auto lease = client.lease_grant(60s).value();
+    CHECK(!client.lease_list_async().await().value().empty(), "the leases");
+    client.lease_revoke(lease.id).value();
+    const auto revision = client.kv().put("a", "1").value().revision();
+    CHECK(client.maintenance_status_async().await().value().raft_term() > 0, "a member's status");
+    CHECK_EQUAL(revision, client.maintenance_hash_kv_async("", revision).await().value().revision, "a hash");
+    CHECK(client.maintenance_alarms_async().await().value().empty(), "and the alarms");
+}
+
 static void members_are_maintained(const etcd::client& client)
 {
     const std::string endpoint = check::endpoints().substr(0, check::endpoints().find(','));

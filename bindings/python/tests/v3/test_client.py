@@ -25,10 +25,10 @@ class Clients(V3Test):
         unused.bind(("127.0.0.1", 0))
         return f"http://127.0.0.1:{unused.getsockname()[1]}"
 
-    def test_the_request_timeout_ends_threaded_calls(self) -> None:
+    def test_the_request_timeout_ends_the_start_of_a_mirror_or_watcher(self) -> None:
         with SilentServer() as server:
             client = self.new_client(server.url, request_timeout=0.05)
-            for call in client.leases.list, client.mirror("a").__enter__, client.kv.watch("a").__enter__:
+            for call in client.mirror("a").__enter__, client.kv.watch("a").__enter__:
                 self.assertRaises(DeadlineExceeded, call)
 
     def test_an_outage_and_its_end_are_reported(self) -> None:

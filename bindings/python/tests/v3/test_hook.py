@@ -38,7 +38,7 @@ class Blocking(V3Test):
         client = self.new_client(hook=hook)
         client.kv.put("a", "1")
         self.assertRaises(ConditionFailed, client.kv.put, "a", "2", prev_revision=0)
-        client.leases.list()  # on a helper thread
+        client.leases.list()
         self.assertEqual([(threading.current_thread(), None)] * 6, hook.places)
         put, refused, leases = hook.calls
         self.assertEqual(("kv_put", 1, "ETCD_OK", None), (put.operation, put.attempts, put.status_name, put.error))
@@ -119,7 +119,6 @@ print("done")
         with SilentServer() as server:
             client = self.new_client(server.url, hook=interrupt)
             self.assertRaises(KeyboardInterrupt, client.kv.get, "a")
-            self.assertRaises(KeyboardInterrupt, client.leases.list)
         self.assertRaises(KeyboardInterrupt, self.new_client(hook=lambda call: interrupt).kv.get, "a")
         self.assertIsNone(self.kv.get("a").value)
 
@@ -131,7 +130,7 @@ class Asyncio(V3Test, unittest.IsolatedAsyncioTestCase):
         async with AsyncClient(endpoints(), namespace=self.namespace, request_timeout=WAIT, hook=hook) as client:
             SPAN.set("mine")
             await client.kv.update("a", lambda _: "1")
-            await client.leases.list()  # on a helper thread
+            await client.leases.list()
         self.assertEqual(["kv_stm_get", "kv_stm_commit", "lease_list"], [call.operation for call in hook.calls])
         self.assertEqual([(threading.current_thread(), "mine")] * 6, hook.places)
 
@@ -140,8 +139,7 @@ class Asyncio(V3Test, unittest.IsolatedAsyncioTestCase):
         ended = asyncio.Queue()
         with SilentServer() as server:
             async with AsyncClient(server.url, request_timeout=WAIT, hook=lambda call: ended.put_nowait) as client:
-                for call in client.kv.get("a"), client.leases.list():
-                    task = asyncio.create_task(call)
-                    await asyncio.sleep(0)
-                    task.cancel()
-                    self.assertIsNotNone((await asyncio.wait_for(ended.get(), WAIT)).error)
+                task = asyncio.create_task(client.kv.get("a"))
+                await asyncio.sleep(0)
+                task.cancel()
+                self.assertIsNotNone((await asyncio.wait_for(ended.get(), WAIT)).error)

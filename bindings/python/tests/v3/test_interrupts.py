@@ -194,7 +194,8 @@ class Scenarios:
         self.calls(lambda client: client.keys.get(self.key, timeout=WAIT))
 
     def test_a_call_on_a_thread(self):
-        self.calls(lambda client: client.leases.list())
+        with tempfile.TemporaryDirectory() as folder:
+            self.calls(lambda client: client.maintenance.snapshot(endpoints().split(",")[0], folder + "/db"))
 
     def test_a_call_with_a_hook(self):
         self.calls(lambda client: client.kv.get("a"), hook=lambda call: lambda call: None)

@@ -5,6 +5,7 @@ import signal
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
+from tempfile import TemporaryDirectory
 from types import FrameType
 from typing import Any
 
@@ -32,8 +33,8 @@ def at_each_line(handler: Callable[[], object]) -> Iterator[None]:
 
 class Raising(V3Test):
     def test_ctrl_c_ends_a_call_that_has_no_asynchronous_form(self) -> None:
-        source = "from libetcd_client import Client; Client({!r}, request_timeout=0).leases.list()"
-        with SilentServer() as server, program(source.format(server.url)) as child:
+        source = "from libetcd_client import Client; Client({0!r}).maintenance.snapshot({0!r}, {1!r})"
+        with TemporaryDirectory() as folder, SilentServer() as server, program(source.format(server.url, folder + "/db")) as child:
             server.accept()
             child.send_signal(signal.SIGINT)
             self.assertIn("KeyboardInterrupt", child.stdout.read())

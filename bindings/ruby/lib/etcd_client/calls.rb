@@ -1,7 +1,7 @@
 module EtcdClient
   # Calls the C functions whose first arguments are one object and a context.
   class Calls
-    # `default_timeout` limits a `run` that has neither a timeout nor a context. The object is the Connection, or else a Handle.
+    # `default_timeout` is that of a call with neither a timeout nor a context. The object is the Connection, or else a Handle.
     def initialize(connection, default_timeout, hook, object = connection, sheltered: false)
       # Kept in any case, because the client's log ends with it.
       @connection = connection
@@ -17,7 +17,6 @@ module EtcdClient
     def inspect = "#<#{self.class}>"
 
     def on(handle) = Calls.new(@connection, @default_timeout, @hook, handle)
-    def unlimited = Calls.new(@connection, nil, @hook, @object)
 
     # For a call that holds something in etcd: see PendingCall#start.
     def sheltered = Calls.new(@connection, @default_timeout, @hook, @object, sheltered: true)
@@ -68,18 +67,6 @@ module EtcdClient
     def launch(call, function, arguments, timeout, context)
       @object.checked.use do |object|
         Context.limit(context, timeout) { |limit| call.start(@sheltered) { Native.send(function, object, limit, *arguments) } }
-      end
-    end
-
-    # Calls a blocking function, with a place for an output for each parameter of the block. After a success the block runs, even if
-    # the caller is interrupted, and its value is returned.
-    def run(function, *arguments, timeout: nil, context: nil, &read)
-      object = pointer
-      timeout = @default_timeout if timeout.nil? && context.nil?
-      (@hook ? Trace.new(@hook) : Worker).run(context, timeout) do |limit|
-        places = Array.new(read ? read.arity : 0) { Native.place }
-        Error.check_call { |error| Native.send(function, object, limit, *arguments, *places, error) }
-        read&.call(*places)
       end
     end
   end

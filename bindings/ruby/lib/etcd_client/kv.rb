@@ -78,7 +78,8 @@ module EtcdClient
 
     # Discards the history before a revision. physical: waits until it is gone from the disk.
     def compact(revision, physical: false, **limits)
-      @calls.run(:etcd_kv_compact, Arguments.integer("revision", revision), Arguments.flag("physical", physical), **limits)
+      arguments = Arguments.integer("revision", revision), Arguments.flag("physical", physical)
+      @calls.finish(Result::NOTHING, :etcd_kv_compact_async, *arguments, **limits)
     end
 
     # Yields each KeyValue of a range of any size; see scan_pages.

@@ -31,9 +31,10 @@ module EtcdClient
 
     # The ids of all leases.
     def list(**limits)
-      @calls.run(:etcd_lease_list, **limits) do |place|
-        Output.take(place, :etcd_leases_free) { |ids| Array.new(Native.etcd_leases_len(ids)) { |index| Native.etcd_leases_get(ids, index) } }
+      result = Result.new(:etcd_future_take_leases, :etcd_leases_free) do |ids|
+        Array.new(Native.etcd_leases_len(ids)) { |index| Native.etcd_leases_get(ids, index) }
       end
+      @calls.finish(result, :etcd_lease_list_async, **limits)
     end
 
     private

@@ -35,54 +35,51 @@ module EtcdClient
     KVHash = Struct.new(:value, :revision, :compact_revision)
 
     def status(endpoint = nil, **limits)
-      @calls.run(:etcd_maintenance_status, Arguments.optional_text("endpoint", endpoint), **limits) do |place|
-        Output.take(place, :etcd_member_status_free) do |status|
-          fields = STATUS_FIELDS.values.map { |function| Native.send(function, status) }
-          Status.new(*fields, Member.strings(Native.etcd_member_status_errors(status))).freeze
-        end
+      result = Result.new(:etcd_future_take_member_status, :etcd_member_status_free) do |status|
+        fields = STATUS_FIELDS.values.map { |function| Native.send(function, status) }
+        Status.new(*fields, Member.strings(Native.etcd_member_status_errors(status))).freeze
       end
+      @calls.finish(result, :etcd_maintenance_status_async, Arguments.optional_text("endpoint", endpoint), **limits)
     end
 
     # A KVHash of a member's history up to a revision (0: the newest), to compare members.
     def hash_kv(endpoint = nil, revision: 0, **limits)
       arguments = Arguments.optional_text("endpoint", endpoint), Arguments.integer("revision", revision)
-      @calls.run(:etcd_maintenance_hash_kv, *arguments, **limits) do |value, hashed, compacted|
+      result = Result.new(:etcd_future_take_hash) do |value, hashed, compacted|
         KVHash.new(Output.number(value, "L"), Output.number(hashed), Output.number(compacted)).freeze
       end
+      @calls.finish(result, :etcd_maintenance_hash_kv_async, *arguments, **limits)
     end
 
     def alarms(**limits)
-      @calls.run(:etcd_maintenance_alarms, **limits) do |place|
-        Output.take(place, :etcd_alarms_free) do |alarms|
-          Array.new(Native.etcd_alarms_len(alarms)) do |index|
-            type = Native.etcd_alarms_type(alarms, index)
-            Alarm.new(Native.etcd_alarms_member_id(alarms, index), ALARMS.key(type) || type).freeze
-          end
+      result = Result.new(:etcd_future_take_alarms, :etcd_alarms_free) do |alarms|
+        Array.new(Native.etcd_alarms_len(alarms)) do |index|
+          type = Native.etcd_alarms_type(alarms, index)
+          Alarm.new(Native.etcd_alarms_member_id(alarms, index), ALARMS.key(type) || type).freeze
         end
       end
+      @calls.finish(result, :etcd_maintenance_alarms_async, **limits)
     end
 
     # Ends the alarms of a member and a type; nil means all.
     def disarm(member_id: nil, type: nil, **limits)
       type = type.nil? ? Constants::ALARM_NONE : Arguments.choice("type", type, ALARMS)
-      @calls.run(:etcd_maintenance_disarm, Arguments.optional_text("member_id", member_id), type, **limits)
+      @calls.finish(Result::NOTHING, :etcd_maintenance_disarm_async, Arguments.optional_text("member_id", member_id), type, **limits)
     end
 
     def move_leader(member_id, **limits)
-      @calls.run(:etcd_maintenance_move_leader, Arguments.text("member_id", member_id), **limits)
+      @calls.finish(Result::NOTHING, :etcd_maintenance_move_leader_async, Arguments.text("member_id", member_id), **limits)
     end
 
     # Checks (:validate), starts (:enable) or cancels (:cancel) a downgrade to a version such as "3.6". Returns the cluster's version.
     def downgrade(action, version = nil, **limits)
       arguments = Arguments.choice("action", action, DOWNGRADES), Arguments.optional_text("version", version)
-      @calls.run(:etcd_maintenance_downgrade, *arguments, **limits) do |place|
-        Output.take(place, :etcd_string_free) { |text| Native.text(text) }
-      end
+      @calls.finish(Result::TEXT, :etcd_maintenance_downgrade_async, *arguments, **limits)
     end
 
     # Shrinks a member's database file. It has no default timeout.
     def defragment(endpoint, **limits)
-      @calls.unlimited.run(:etcd_maintenance_defragment, Arguments.text("endpoint", endpoint), **limits)
+      @calls.finish(Result::NOTHING, :etcd_maintenance_defragment_async, Arguments.text("endpoint", endpoint), **limits)
     end
 
     # Saves a member's database; `path` is replaced only by a complete file. It has no default timeout. A block gets the bytes

@@ -6,23 +6,23 @@ module EtcdClient
     def add_member(peer_url, learner: false, **limits)
       learner = Arguments.on?("learner", learner)
       call = if peer_url.is_a?(Array)
-               [:etcd_members_add_with_urls, Arguments.strings("peer_url", peer_url), Arguments.flag("learner", learner)]
+               [:etcd_members_add_with_urls_async, Arguments.strings("peer_url", peer_url), Arguments.flag("learner", learner)]
              else
-               [learner ? :etcd_members_add_learner : :etcd_members_add, Arguments.text("peer_url", peer_url)]
+               [learner ? :etcd_members_add_learner_async : :etcd_members_add_async, Arguments.text("peer_url", peer_url)]
              end
-      @calls.run(*call, **limits) { |place| Output.take(place, :etcd_members_free) { |members| Member.list(members).first } }
+      @calls.finish(Result::MEMBERS, *call, **limits).first
     end
 
     def promote_member(id, **limits)
-      @calls.run(:etcd_members_promote, Arguments.text("id", id), **limits)
+      @calls.finish(Result::NOTHING, :etcd_members_promote_async, Arguments.text("id", id), **limits)
     end
 
     def update_member(id, peer_urls, **limits)
-      @calls.run(:etcd_members_update, Arguments.text("id", id), Arguments.strings("peer_urls", peer_urls), **limits)
+      @calls.finish(Result::NOTHING, :etcd_members_update_async, Arguments.text("id", id), Arguments.strings("peer_urls", peer_urls), **limits)
     end
 
     def remove_member(id, **limits)
-      @calls.run(:etcd_members_remove, Arguments.text("id", id), **limits)
+      @calls.finish(Result::NOTHING, :etcd_members_remove_async, Arguments.text("id", id), **limits)
     end
   end
 end

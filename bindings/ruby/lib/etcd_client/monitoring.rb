@@ -13,10 +13,7 @@ module EtcdClient
 
     # The statistics of etcd v2, as a Hash. `kind` is "self", "store" or "leader".
     def stats(kind, **limits)
-      json = @calls.run(:etcd_client_stats, Arguments.text("kind", kind), **limits) do |place, length|
-        Output.take(place, :etcd_string_free) { |text| Output.copy(text, length) }
-      end
-      JSON.parse(json)
+      JSON.parse(@calls.finish(Result::TEXT, :etcd_client_stats_async, Arguments.text("kind", kind), **limits))
     end
 
     # Yields false and an Error when the cluster becomes unreachable, and true and nil when it is reachable again. It checks every

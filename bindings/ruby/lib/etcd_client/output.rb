@@ -10,11 +10,6 @@ module EtcdClient
         end
       end
 
-      # Yields the object in a place, and frees it. Only for a Worker, where no interrupt can come before it.
-      def take(place, free)
-        Slot.open(free, place) { |slot| yield slot.pointer }
-      end
-
       # `type` is a directive of String#unpack.
       def number(place, type = "q")
         Native.read(place, 8).unpack1(type)
@@ -29,10 +24,6 @@ module EtcdClient
       # The bytes at a pointer, or none for nil. `length` is the place with their number.
       def copy(pointer, length)
         (pointer ? Native.read(pointer, Native.size_in(length)) : +"").force_encoding(Encoding::UTF_8)
-      end
-
-      def strings(place)
-        take(place, :etcd_strings_free) { |list| Member.strings(list) }
       end
     end
   end

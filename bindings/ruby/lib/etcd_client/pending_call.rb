@@ -88,7 +88,7 @@ module EtcdClient
       return if @taking && (@status = status_of_earlier_take)
 
       @taking = true
-      @status = @object ? Native.send(@result.take, @pointer, @object.place, @error.place) : take_numbers
+      @status = @object ? @result.take_into(@object, @pointer, @error.place) : take_numbers
     end
 
     def status_of_earlier_take

@@ -18,11 +18,32 @@ module EtcdClient
     def slot = @free ? Slot.new(@free) : @into
     def outlives_call? = !@into.nil?
 
+    # Moves the object from a future into its Slot, and returns the status.
+    def take_into(slot, future, error) = Native.send(@take, future, slot.place, error)
+
     def writing(keys) = Result.new(@take, @free, keys: keys, &@read)
     def failure(error) = @keys ? WrittenKeys.add(error, @keys) : error
 
+    # A text, whose length is not needed.
+    class Text < Result
+      def take_into(slot, future, error) = Native.send(take, future, slot.place, nil, error)
+    end
+
+    # Two objects of one kind.
+    class Pair < Result
+      Slots = Struct.new(:one, :other) do
+        def pointer = one.pointer && map(&:pointer)
+        def free = each(&:free)
+      end
+
+      def slot = Slots.new(super, super)
+      def take_into(slots, future, error) = Native.send(take, future, *slots.map(&:place), error)
+    end
+
     NOTHING = new(:etcd_future_take) { nil }
     BOOL = new(:etcd_future_take_bool) { |bool| Native.bool_in(bool) }
+    TEXT = Text.new(:etcd_future_take_string, :etcd_string_free) { |text| Native.text(text) }
+    STRINGS = new(:etcd_future_take_strings, :etcd_strings_free) { |list| Member.strings(list) }
     REVISION = new(:etcd_future_take_revision) { |revision| Output.number(revision) }
     LEASE = new(:etcd_future_take_lease) { |id, ttl_ms| Lease.new(Output.number(id), Output.number(ttl_ms) / 1000).freeze }
     RESPONSE = new(:etcd_future_take_response, :etcd_response_free) { |response| Response.of(response) }

@@ -3,15 +3,15 @@ module EtcdClient
   # It is freed at the end of Slot.open, or else by a Handle. A C function takes it in place of the pointer.
   class Slot
     # Yields a Slot, and frees it however the block ends.
-    def self.open(free, place = nil)
-      slot = new(free, place)
+    def self.open(free)
+      slot = new(free)
       Interrupts.ensuring(-> { slot.free }) { yield slot }
     end
 
     # `free` is the name of the C function.
-    def initialize(free, place = nil)
+    def initialize(free)
       @free = free
-      @place = place
+      @place = nil
       @pointer = nil
       @filling = false
     end

@@ -40,13 +40,6 @@ module EtcdClient
       @announced = false
     end
 
-    # Like Worker.run, for a block that calls a blocking function.
-    def run(context, timeout)
-      Worker.run(context, timeout, method(:announce)) { |limit, worker| as_current(worker) { yield limit } }
-    ensure
-      finish
-    end
-
     # The block calls an asynchronous function.
     def start(&block) = Worker.briefly(method(:announce)) { |worker| as_current(worker, &block) }
 

@@ -15,7 +15,6 @@ class CallStepsTest < StepsTest
       nil
     end,
     members: ->(client, _) { client.members },
-    blocking: ->(client, _) { client.maintenance.status },
     local: ->(client, _) { [client.endpoints, client.metrics, client.describe_settings, client.endpoints = ENDPOINTS.split(",")] },
     context: ->(_, _) { EtcdClient::Context.new(timeout: PATIENCE).tap(&:cancel).wait }
   }.freeze
@@ -27,11 +26,19 @@ class CallStepsTest < StepsTest
     end
   end
 
-  %i[get blocking].each do |name|
-    define_method("test_#{name}_with_a_hook") do
-      in_each_way(before_call: ->(call) { call.data = 1 }, after_call: ->(call) { call.status_name }) do |client|
-        assert_silent { sweep(-> { CALLS[name].call(client, key) }) }
-      end
+  def test_get_with_a_hook
+    in_each_way(before_call: ->(call) { call.data = 1 }, after_call: ->(call) { call.status_name }) do |client|
+      assert_silent { sweep(-> { client.kv["a"] }) }
+    end
+  end
+
+  def test_a_result_of_two_objects
+    role = "steps-#{Process.pid}"
+    in_each_way do |client|
+      client.auth.add_role(role)
+      sweep(-> { client.auth.paths_of(role) })
+    ensure
+      client.auth.remove_role(role)
     end
   end
 

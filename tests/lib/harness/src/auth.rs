@@ -1,17 +1,17 @@
 use std::ptr::{null, null_mut};
 
-use ::etcd_client::capi::admin::auth::{etcd_auth_revision, etcd_auth_user_add_without_password};
-use ::etcd_client::capi::admin::roles::*;
+use ::etcd_client::capi::admin::ranges::*;
 use ::etcd_client::capi::border::context::etcd_context;
 use ::etcd_client::capi::border::error::etcd_error;
 use ::etcd_client::capi::border::strings::etcd_strings;
 use ::etcd_client::capi::client::etcd_client;
 
 use crate::calls::{
-    etcd_auth_disable, etcd_auth_enable, etcd_auth_role_add, etcd_auth_role_get, etcd_auth_role_grant_kv,
-    etcd_auth_role_list, etcd_auth_role_remove, etcd_auth_role_revoke_kv, etcd_auth_status, etcd_auth_user_add,
-    etcd_auth_user_change_password, etcd_auth_user_get, etcd_auth_user_grant, etcd_auth_user_list,
-    etcd_auth_user_remove, etcd_auth_user_revoke,
+    etcd_auth_disable, etcd_auth_enable, etcd_auth_revision, etcd_auth_role_add, etcd_auth_role_get,
+    etcd_auth_role_grant_kv, etcd_auth_role_grant_range, etcd_auth_role_list, etcd_auth_role_ranges,
+    etcd_auth_role_remove, etcd_auth_role_revoke_kv, etcd_auth_role_revoke_range, etcd_auth_status, etcd_auth_user_add,
+    etcd_auth_user_add_without_password, etcd_auth_user_change_password, etcd_auth_user_get, etcd_auth_user_grant,
+    etcd_auth_user_list, etcd_auth_user_remove, etcd_auth_user_revoke,
 };
 use crate::client::{outcome, raw};
 use crate::kv::bytes;

@@ -5,9 +5,12 @@ use std::ffi::c_char;
 use std::sync::OnceLock;
 
 use ::etcd_client::capi::admin::auth::*;
+use ::etcd_client::capi::admin::maintenance::*;
+use ::etcd_client::capi::admin::member_status::etcd_member_status;
 use ::etcd_client::capi::admin::members::*;
+use ::etcd_client::capi::admin::ranges::*;
 use ::etcd_client::capi::admin::roles::*;
-use ::etcd_client::capi::admin::{auth, members, roles};
+use ::etcd_client::capi::admin::{auth, maintenance, members, ranges, roles};
 use ::etcd_client::capi::border::context::etcd_context;
 use ::etcd_client::capi::border::error::etcd_error;
 use ::etcd_client::capi::border::future::*;
@@ -20,6 +23,7 @@ use ::etcd_client::capi::keys::response::etcd_response;
 use ::etcd_client::capi::keys::*;
 use ::etcd_client::capi::kv::etcd_future_take_kv_response;
 use ::etcd_client::capi::kv::get_options::*;
+use ::etcd_client::capi::kv::lease::{self, etcd_future_take_leases, etcd_leases};
 use ::etcd_client::capi::kv::response::etcd_kv_response;
 use ::etcd_client::capi::kv::txn::etcd_kv_txn;
 use ::etcd_client::capi::kv::write_options::*;
@@ -108,6 +112,10 @@ either! {
     kv::etcd_kv_commit or etcd_kv_commit_async
         (txn: *const etcd_kv_txn)
         -> etcd_future_take_kv_response(response: *mut *mut etcd_kv_response);
+    kv::etcd_kv_compact or etcd_kv_compact_async
+        (revision: i64, physical: i32) -> etcd_future_take();
+    lease::etcd_lease_list or etcd_lease_list_async
+        () -> etcd_future_take_leases(leases: *mut *mut etcd_leases);
 
     members::etcd_members_list or etcd_members_list_async
         () -> etcd_future_take_members(list: *mut *mut etcd_members);
@@ -115,6 +123,10 @@ either! {
         () -> etcd_future_take_members(list: *mut *mut etcd_members);
     members::etcd_members_add or etcd_members_add_async
         (peer_url: Text) -> etcd_future_take_members(added: *mut *mut etcd_members);
+    members::etcd_members_add_learner or etcd_members_add_learner_async
+        (peer_url: Text) -> etcd_future_take_members(added: *mut *mut etcd_members);
+    members::etcd_members_promote or etcd_members_promote_async
+        (member_id: Text) -> etcd_future_take();
     members::etcd_members_remove or etcd_members_remove_async
         (member_id: Text) -> etcd_future_take();
     members::etcd_members_update or etcd_members_update_async
@@ -123,8 +135,12 @@ either! {
     auth::etcd_auth_enable or etcd_auth_enable_async () -> etcd_future_take();
     auth::etcd_auth_disable or etcd_auth_disable_async () -> etcd_future_take();
     auth::etcd_auth_status or etcd_auth_status_async () -> etcd_future_take_bool(enabled: *mut bool);
+    auth::etcd_auth_revision or etcd_auth_revision_async
+        () -> etcd_future_take_auth_revision(revision: *mut u64);
     auth::etcd_auth_user_add or etcd_auth_user_add_async
         (user: Text, password: Text) -> etcd_future_take();
+    auth::etcd_auth_user_add_without_password or etcd_auth_user_add_without_password_async
+        (user: Text) -> etcd_future_take();
     auth::etcd_auth_user_change_password or etcd_auth_user_change_password_async
         (user: Text, password: Text) -> etcd_future_take();
     auth::etcd_auth_user_remove or etcd_auth_user_remove_async (user: Text) -> etcd_future_take();
@@ -147,6 +163,25 @@ either! {
         (role: Text, prefixes: Strings, permission: etcd_permission) -> etcd_future_take();
     roles::etcd_auth_role_revoke_kv or etcd_auth_role_revoke_kv_async
         (role: Text, prefixes: Strings, permission: etcd_permission) -> etcd_future_take();
+    ranges::etcd_auth_role_grant_range or etcd_auth_role_grant_range_async
+        (role: Text, key: Text, key_len: usize, end: Text, end_len: usize, permission: i32) -> etcd_future_take();
+    ranges::etcd_auth_role_revoke_range or etcd_auth_role_revoke_range_async
+        (role: Text, key: Text, key_len: usize, end: Text, end_len: usize) -> etcd_future_take();
+    ranges::etcd_auth_role_ranges or etcd_auth_role_ranges_async
+        (role: Text) -> etcd_future_take_ranges(list: *mut *mut etcd_ranges);
+
+    maintenance::etcd_maintenance_status or etcd_maintenance_status_async
+        (endpoint: Text) -> etcd_future_take_member_status(status: *mut *mut etcd_member_status);
+    maintenance::etcd_maintenance_defragment or etcd_maintenance_defragment_async
+        (endpoint: Text) -> etcd_future_take();
+    maintenance::etcd_maintenance_hash_kv or etcd_maintenance_hash_kv_async
+        (endpoint: Text, revision: i64) -> etcd_future_take_hash(hash: *mut u32, hashed: *mut i64, compacted: *mut i64);
+    maintenance::etcd_maintenance_move_leader or etcd_maintenance_move_leader_async
+        (member_id: Text) -> etcd_future_take();
+    maintenance::etcd_maintenance_alarms or etcd_maintenance_alarms_async
+        () -> etcd_future_take_alarms(alarms: *mut *mut etcd_alarms);
+    maintenance::etcd_maintenance_disarm or etcd_maintenance_disarm_async
+        (member_id: Text, alarm: i32) -> etcd_future_take();
 
     monitoring::etcd_client_version or etcd_client_version_async
         () -> etcd_future_take_version(version: *mut *mut etcd_server_version);

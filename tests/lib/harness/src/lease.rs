@@ -4,7 +4,7 @@ use ::etcd_client::capi::border::error::etcd_error;
 use ::etcd_client::capi::border::future::etcd_future_take;
 use ::etcd_client::capi::kv::lease::*;
 
-use crate::calls::is_asynchronous;
+use crate::calls::{etcd_lease_list, is_asynchronous};
 use crate::client::{outcome, raw};
 use crate::{Client, Context, Failure, Future};
 

@@ -11,6 +11,10 @@ use ::etcd_client::capi::border::error::etcd_error;
 use ::etcd_client::capi::border::strings::etcd_string_free;
 use ::etcd_client::capi::client::etcd_client;
 
+use crate::calls::{
+    etcd_maintenance_alarms, etcd_maintenance_defragment, etcd_maintenance_disarm, etcd_maintenance_hash_kv,
+    etcd_maintenance_move_leader, etcd_maintenance_status,
+};
 use crate::client::{outcome, raw};
 use crate::strings::read;
 use crate::{Client, Context, Failure, c, text};

@@ -4,7 +4,8 @@ use ::etcd_client::capi::admin::members::*;
 use ::etcd_client::capi::border::strings::{etcd_strings_free, etcd_strings_len};
 
 use crate::calls::{
-    etcd_members_add, etcd_members_leader, etcd_members_list, etcd_members_remove, etcd_members_update,
+    etcd_members_add, etcd_members_add_learner, etcd_members_leader, etcd_members_list, etcd_members_promote,
+    etcd_members_remove, etcd_members_update,
 };
 use crate::client::{outcome, raw};
 use crate::strings::{List, read};

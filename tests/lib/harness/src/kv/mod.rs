@@ -28,7 +28,7 @@ use ::etcd_client::capi::kv::response::*;
 use ::etcd_client::capi::kv::*;
 use ::etcd_client::capi::recipes::lock_fence::*;
 
-use crate::calls::{etcd_kv_commit, etcd_kv_delete, etcd_kv_get, etcd_kv_put};
+use crate::calls::{etcd_kv_commit, etcd_kv_compact, etcd_kv_delete, etcd_kv_get, etcd_kv_put};
 use crate::client::{outcome, raw};
 use crate::{Client, Config, Context, Failure, Future, Lock};
 
