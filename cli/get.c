@@ -36,6 +36,7 @@ int command_get(const struct options *options, etcd_client *client)
     etcd_error *error = NULL;
 
     if (options->stale) must(etcd_get_options_set_quorum(how, 0), "--stale");
+    must(etcd_get_options_set_no_ttls(how, options->verbosity <= 0 && !options->json), "get");
     etcd_status status = etcd_keys_get(client, NULL, options->arguments[0], how, &response, &error);
     etcd_get_options_free(how);
     if (status != ETCD_OK) return report_failure(options, options->arguments[0], status, error);

@@ -71,6 +71,7 @@ int command_ls(const struct options *options, etcd_client *client)
     must(etcd_get_options_set_recursive(how, options->recursive || options->tree), "--recursive");
     if (options->stale) must(etcd_get_options_set_quorum(how, 0), "--stale");
     must(etcd_get_options_set_sort(how, 1), "sort");
+    must(etcd_get_options_set_no_ttls(how, !options->long_form && !options->json), "ls");
     etcd_status status = etcd_keys_get(client, NULL, key, how, &response, &error);
     etcd_get_options_free(how);
     if (status != ETCD_OK) return report_failure(options, key, status, error);

@@ -9,23 +9,27 @@
 #include <stdlib.h>
 #include <string.h>
 
-typedef void visitor(const struct migration *migration, struct contents *contents, const etcd_kv *kv);
+/* etcd holds the values of so many keys in memory when it is asked for their leases. */
+#define KEYS_PER_PAGE 1024
 
-/* It reads the values too, because etcd 3.7 omits the leases without them. */
-static etcd_status visit_range(const struct migration *migration, const char *prefix, visitor *visit, struct contents *contents,
-                               etcd_error **error)
+typedef etcd_status page_reader(const struct migration *migration, struct contents *contents, const etcd_kv_response *page,
+                                etcd_error **error);
+
+static etcd_status read_range(const struct migration *migration, const char *prefix, bool keys_only, page_reader *read_page,
+                              struct contents *contents, etcd_error **error)
 {
     etcd_kv_get_options *how = must_have(etcd_kv_get_options_new());
     etcd_kv_scan *scan = NULL;
     etcd_status status = ETCD_OK;
 
     must(etcd_kv_get_options_set_range_end(how, NULL, ETCD_PREFIX), "migrate");
-    must(etcd_kv_scan_new(migration->destination, prefix, ETCD_STRLEN, how, 0, &scan, NULL), "migrate");
-    for (bool has_more = true; has_more;) {
+    must(etcd_kv_get_options_set_keys_only(how, keys_only), "migrate");
+    must(etcd_kv_scan_new(migration->destination, prefix, ETCD_STRLEN, how, keys_only ? KEYS_PER_PAGE : 0, &scan, NULL), "migrate");
+    for (bool has_more = true; has_more && status == ETCD_OK;) {
         etcd_kv_response *page = NULL;
         status = etcd_kv_scan_next(scan, NULL, &page, error);
         has_more = page != NULL;
-        for (size_t i = 0; i < etcd_kv_response_len(page); i++) visit(migration, contents, etcd_kv_response_get(page, i));
+        if (etcd_kv_response_len(page) > 0) status = read_page(migration, contents, page, error);
         etcd_kv_response_free(page);
     }
     etcd_kv_scan_free(scan);
@@ -59,7 +63,15 @@ static void add_record(const struct migration *migration, struct contents *conte
     free(renumbered);
 }
 
-static void add_key(const struct migration *migration, struct contents *contents, const etcd_kv *kv)
+static etcd_status add_records(const struct migration *migration, struct contents *contents, const etcd_kv_response *page,
+                               etcd_error **error)
+{
+    (void)error;
+    for (size_t i = 0; i < etcd_kv_response_len(page); i++) add_record(migration, contents, etcd_kv_response_get(page, i));
+    return ETCD_OK;
+}
+
+static void add_key(struct contents *contents, const etcd_kv *kv)
 {
     size_t length = 0;
     const char *bytes = etcd_kv_key(kv, &length);
@@ -68,7 +80,6 @@ static void add_key(const struct migration *migration, struct contents *contents
     uint64_t position = has_nul ? 0 : path_map_get(&contents->positions, key);
     struct member *member = position > 0 ? &contents->members[position - 1] : add_member(contents);
 
-    (void)migration;
     if (position == 0 && !has_nul) path_map_set(&contents->positions, key, contents->count);
     member->key = key;
     member->key_length = length;
@@ -77,11 +88,55 @@ static void add_key(const struct migration *migration, struct contents *contents
     member->is_untouched = member->record_revision == (is_marker(member) ? etcd_kv_create_revision(kv) : etcd_kv_mod_revision(kv));
 }
 
+static int by_key(const void *left, const void *right)
+{
+    size_t left_length = 0;
+    size_t right_length = 0;
+    const char *left_key = etcd_kv_key(*(const etcd_kv *const *)left, &left_length);
+    const char *right_key = etcd_kv_key(*(const etcd_kv *const *)right, &right_length);
+    int order = memcmp(left_key, right_key, left_length < right_length ? left_length : right_length);
+
+    return order != 0 ? order : (left_length > right_length) - (left_length < right_length);
+}
+
+/* etcd 3.7 leaves out the leases with the values, unless it has to sort by value. Such a range loses keys if it has a limit, so
+   this reads the span of a page again. */
+static etcd_status add_keys(const struct migration *migration, struct contents *contents, const etcd_kv_response *page, etcd_error **error)
+{
+    size_t first_length = 0;
+    size_t last_length = 0;
+    const char *first = etcd_kv_key(etcd_kv_response_get(page, 0), &first_length);
+    const char *last = etcd_kv_key(etcd_kv_response_get(page, etcd_kv_response_len(page) - 1), &last_length);
+    char *after_last = copy_of(last, last_length);
+    etcd_kv_get_options *how = must_have(etcd_kv_get_options_new());
+    etcd_kv_response *span = NULL;
+    const etcd_kv *keys[KEYS_PER_PAGE];
+
+    must(etcd_kv_get_options_set_range_end(how, after_last, last_length + 1), "migrate");
+    must(etcd_kv_get_options_set_revision(how, etcd_kv_response_revision(page)), "migrate");
+    must(etcd_kv_get_options_set_keys_only(how, 1), "migrate");
+    must(etcd_kv_get_options_set_sort(how, ETCD_KV_VALUE, 0), "migrate");
+    etcd_status status = etcd_kv_get(migration->destination, NULL, first, first_length, how, &span, error);
+    size_t count = etcd_kv_response_len(span);
+
+    /* Only another cluster has other keys at that revision. */
+    if (status == ETCD_OK && count != etcd_kv_response_len(page)) status = ETCD_ERR_CONDITION;
+    if (status == ETCD_OK) {
+        for (size_t i = 0; i < count; i++) keys[i] = etcd_kv_response_get(span, i);
+        qsort((void *)keys, count, sizeof *keys, by_key);
+        for (size_t i = 0; i < count; i++) add_key(contents, keys[i]);
+    }
+    etcd_kv_response_free(span);
+    etcd_kv_get_options_free(how);
+    free(after_last);
+    return status;
+}
+
 etcd_status read_contents(const struct migration *migration, const struct directory *directory, struct contents *contents, etcd_error **error)
 {
-    etcd_status status = visit_range(migration, directory->records, add_record, contents, error);
+    etcd_status status = read_range(migration, directory->records, false, add_records, contents, error);
 
-    if (status == ETCD_OK) status = visit_range(migration, directory->marker_key, add_key, contents, error);
+    if (status == ETCD_OK) status = read_range(migration, directory->marker_key, true, add_keys, contents, error);
     if (etcd_error_api_code(*error) != ETCD_API_COMPACTED) return status;
     etcd_error_free(*error);
     *error = NULL;

@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 use tokio::sync::Semaphore;
 
 use super::Client;
+use crate::cluster::call::unless_interrupted;
 use crate::cluster::caller::Boxed;
 use crate::cluster::retry::{Retries, TRY_TIMEOUT};
 use crate::common::error::Result;
@@ -19,12 +20,13 @@ use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::clock::CHECK_INTERVAL;
 use crate::rt::context::Context;
-use crate::rt::future::{BoxFuture, First, first};
+use crate::rt::future::{BoxFuture, First, first, join};
 use crate::rt::ownership::End;
+use crate::rt::runtime::Limit;
 use crate::rt::wait_group::WaitGroup;
 use crate::types::lease::{LeaseCall, Term};
 use crate::v3::Api;
-use crate::v3::lease::{Lease, is_not_found};
+use crate::v3::lease::{Lease, emptied, is_not_found};
 
 const STEP_TIMEOUT: Duration = Duration::from_secs(3);
 
@@ -36,6 +38,9 @@ const STOP_TIME: Duration = Duration::from_millis(200);
 
 /// Receipts keep nobody waiting, so their removal gets little time.
 const RECEIPTS_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// The most that closing spends on the empty leases of TTLs, which keep nobody waiting either.
+const EMPTIED_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// One try of a cleanup. It must be safe to repeat.
 pub type Step = Box<dyn Fn(Api) -> Boxed<()> + Send + Sync>;
@@ -151,9 +156,28 @@ pub fn release_all(client: &Arc<Client>) {
     }
 }
 
-/// Waits for the cleanups, but returns early enough to stop the client's threads by `until`.
-pub fn wait(client: &Client, until: Option<Instant>) {
+/// Revokes the leases that writes have emptied, beside the other cleanups. It is a blocking call, and so starts no thread.
+fn revoke_emptied(client: &Client, until: Option<Instant>) {
+    let mut leases = client.state.compat.lease_pool.take_unwanted();
+    leases.extend(client.state.v3.last_puts.take_emptied(usize::MAX));
+    if leases.is_empty() && !client.state.v3.running_revokes.has_any() {
+        return;
+    }
+    let left = until.map_or(EMPTIED_TIMEOUT, |until| until.saturating_duration_since(clock::now()));
+    let context = Context::for_cleanup(left.min(EMPTIED_TIMEOUT));
+    let api = client.background_api(client.pool.unbounded()).with_context(Some(context.clone()));
+    let revoking = async move {
+        let revoking = join(emptied::revoke_all(&api, &leases), api.state.running_revokes.ended());
+        drop(unless_interrupted(api.caller.context.as_ref(), &api.cluster().closed, revoking).await);
+    };
+    let limit = Limit { context: Some(&context), deadline: context.deadline(), may_share_request: false };
+    drop(client.runtime.run(Box::pin(revoking), limit));
+}
+
+/// Finishes the cleanups, but returns early enough to stop the client's threads by `until`.
+pub fn finish(client: &Client, until: Option<Instant>) {
     let until = until.map(|until| until - (until.saturating_duration_since(clock::now()) / 4).min(STOP_TIME));
+    revoke_emptied(client, until);
     if client.cleanups.running.wait_for_zero(until) > 0 {
         let text = "etcd did not answer before the client closed, so its leases stay until they expire";
         client.cluster.config.log.write(Level::Warn, text);

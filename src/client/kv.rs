@@ -16,10 +16,12 @@ use crate::rt::clock;
 use crate::types::kv::KvCall;
 use crate::types::kv::many::{ManyGets, ManyPuts};
 use crate::types::kv::operation::{Action, Operation};
+use crate::types::kv::options::PutOptions;
 use crate::types::kv::response::{KvResponse, PageClaim, Pages};
 use crate::types::lease::{LeaseCall, Term};
 use crate::types::value::Value;
-use crate::v3::kv::{KvRequest, NewLease};
+use crate::v3::kv::last_puts::KeyHash;
+use crate::v3::kv::{KvRequest, new_lease_id};
 use crate::v3::procedure::Procedure;
 use crate::v3::scan::Cursor;
 use crate::v3::{Api, batch, scan};
@@ -42,11 +44,24 @@ impl Client {
         let request = self.request_with_receipt(call)?.resent_if_guarded(call);
         let answered_by = if request.is_serializable { AnsweredBy::Member } else { AnsweredBy::Cluster };
         let is_batched = batch::is_wanted(&self.cluster.config, &request);
-        let call = Call::new(request.effect.is_write(), |Dispatcher { caller, state }| async move {
-            batch::run(&state.batches, &Api { state: state.v3.clone(), caller }, &request).await
+        let replaced_key = key_that_loses_its_ttl(call);
+        let call = Call::new(request.effect.is_write(), move |Dispatcher { caller, state }| async move {
+            let response = batch::run(&state.batches, &Api { state: state.v3.clone(), caller }, &request).await?;
+            if let Some(key) = replaced_key {
+                state.v3.last_puts.on_put_without_ttl(key, response.root.revision);
+            }
+            Ok(response)
         });
         Ok(call.in_queue(Queue::Native(answered_by)).sharing_request_if(is_batched))
     }
+}
+
+fn key_that_loses_its_ttl(call: &KvCall<'_>) -> Option<KeyHash> {
+    let (KvCall::Single(put) | KvCall::Fenced(put, _)) = call else { return None };
+    let Action::Put(PutOptions { ttl_seconds: None, ignore_lease: false, lease: 0, .. }) = put.action else {
+        return None;
+    };
+    Some(KeyHash::of(&put.range.key))
 }
 
 pub fn get_many(gets: ManyGets) -> Call<Box<KvResponse>> {
@@ -72,7 +87,7 @@ pub fn lease_call<T: 'static>(call: LeaseCall, convert: fn(Value) -> Result<T>) 
 /// With the id 0, the client chooses one.
 pub fn lease_grant(id: i64, ttl_seconds: i64) -> Result<Call<Term>> {
     let call = match id {
-        0 => LeaseCall::GrantRandom { id: NewLease::new(ttl_seconds)?.id, ttl_seconds },
+        0 => LeaseCall::GrantRandom { id: new_lease_id()?, ttl_seconds },
         _ => LeaseCall::Grant { id, ttl_seconds },
     };
     Ok(lease_call(call, Value::into_object))

@@ -286,7 +286,7 @@ impl Client {
         cleanup::release_all(self);
         self.cluster.closed.close();
         let calls_left = self.running.wait_for_zero(until);
-        cleanup::wait(self, until);
+        cleanup::finish(self, until);
         // The callback thread stops last, so that it still delivers the results of the calls that have just ended.
         let has_stopped = calls_left == 0 && self.runtime.stop(until) && self.callbacks.stop(until);
         if has_stopped {

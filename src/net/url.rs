@@ -262,6 +262,11 @@ impl Url {
         !self.path.is_empty() || !self.query.is_empty()
     }
 
+    /// The most by which its path and query lengthen the target of a request.
+    pub fn added_bytes(&self) -> usize {
+        if self.has_path_or_query() { self.path_and_query("/", "").len() - 1 } else { 0 }
+    }
+
     /// Whether both URLs name the same endpoint, however they are spelled.
     pub fn is_same_endpoint(&self, other: &Url) -> bool {
         (&self.origin, &self.path, &self.query) == (&other.origin, &other.path, &other.query)

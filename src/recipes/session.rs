@@ -25,7 +25,7 @@ use crate::rt::ownership::{End, Loss, Ownership};
 use crate::types::lease::{LeaseCall, Term, session_ttl_seconds};
 use crate::types::value::{Kind, Output, Value};
 use crate::v3::Api;
-use crate::v3::kv::NewLease;
+use crate::v3::kv::new_lease_id;
 use crate::v3::lease::{Keeper, Lease, Traced, is_not_found};
 
 /// A call that has failed waits this long to learn why the key of its lock is gone.
@@ -281,7 +281,7 @@ pub struct Granted {
 
 pub async fn grant(client: &Arc<Client>, api: &Api, ttl_ms: i64) -> Result<Granted> {
     let ttl_seconds = session_ttl_seconds(ttl_ms)?;
-    let id = NewLease::new(ttl_seconds)?.id;
+    let id = new_lease_id()?;
     let grant = Traced { call: LeaseCall::GrantOwn { id, ttl_seconds }, was_sent: AtomicBool::new(false) };
     let granted = request::repeat(api, &grant).await.map(|answered| answered.response);
     let was_sent = grant.was_sent.into_inner();

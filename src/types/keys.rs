@@ -52,6 +52,8 @@ pub struct GetOptions {
     pub sort: bool,
     /// None uses the client's setting.
     pub quorum: Option<bool>,
+    /// Whether the get does without the TTLs that would cost requests.
+    pub no_ttls: bool,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -148,6 +150,10 @@ impl OwnedOperation {
             }
             OwnedOperation::CreateInOrder { dir, .. } => dir,
         }
+    }
+
+    pub fn wants_ttls(&self) -> bool {
+        !matches!(self, OwnedOperation::Get { options, .. } if options.no_ttls)
     }
 
     /// The value to write and the value to compare with.

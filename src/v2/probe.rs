@@ -56,7 +56,7 @@ pub async fn read_with_quorum(
 ) -> Result<Option<u64>> {
     let options = GetOptions { quorum: Some(true), ..GetOptions::default() };
     let operation = Operation::Get { key: ABSENT_KEY, options: &options };
-    let mut request = keys::request::keys_request(&caller.config().keys, &operation, None)?;
+    let mut request = keys::request::keys_request(&caller.config().keys, &operation)?;
     let started = clock::now();
     let mut remaining = timeout;
     for path in known.candidates(&request.path) {

@@ -6,6 +6,8 @@ use std::time::{Duration, Instant};
 
 use super::endpoint_attempt::{AttemptError, EndpointAttempt};
 use super::features::Feature;
+use super::kv::last_puts::LastPuts;
+use super::lease::emptied::RunningRevokes;
 use super::lease::open_revokes::OpenRevokes;
 use super::lease::registry::Leases;
 use super::lock_turns::Locks;
@@ -48,6 +50,8 @@ pub struct State {
     /// The leases that share the client's keep-alive stream.
     pub leases: Leases,
     pub open_revokes: OpenRevokes,
+    pub running_revokes: RunningRevokes,
+    pub last_puts: LastPuts,
     pub locks: Arc<Locks>,
     pub receipts: Receipts,
     pub server_limits: ServerLimits,

@@ -9,7 +9,7 @@ use etcd_test_support::{EtcdCluster, Oracle};
 
 use crate::without_v2::let_it_find_out;
 
-pub(crate) const QUORUM: Get = Get { quorum: true, recursive: false, sort: false };
+pub(crate) const QUORUM: Get = Get { quorum: true, recursive: false, sort: false, no_ttls: false };
 
 /// The cluster that all tests with faults share, one after another. Each finds three healthy members.
 pub(crate) fn cluster() -> MutexGuard<'static, Option<EtcdCluster>> {

@@ -74,7 +74,7 @@ fn values_below(node: &Node, values: &mut Values) {
 }
 
 fn values_of(client: &Client, prefix: &str) -> Values {
-    let everything = Get { recursive: true, sort: true, quorum: true };
+    let everything = Get { recursive: true, sort: true, quorum: true, no_ttls: false };
     let mut values = Values::new();
     values_below(&client.get_with(None, prefix, &everything).expect("get").node.expect("a node"), &mut values);
     values

@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V2;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Get};
+use etcd_test_harness::{Client, Get, Watch};
 use etcd_test_support::transport::skips_over_tls;
 
 use crate::space::{Space, server};
 use crate::without_v2::REQUEST_LINES;
 
-const TREE: Get = Get { recursive: true, sort: true, quorum: false };
+const TREE: Get = Get { recursive: true, sort: true, quorum: false, no_ttls: false };
 
 /// Names for which HTTP, URLs, forms, JSON or C have some use of their own.
 const AWKWARD: &[&str] = &[
@@ -191,23 +191,25 @@ fn a_key_as_long_as_etcd_takes_it_works_on_a_fresh_connection() {
 }
 
 #[test]
-fn a_longer_key_fails_on_a_fresh_connection_with_the_reason_and_works_on_a_used_one() {
+fn a_longer_key_is_refused_by_every_call_on_any_connection() {
     if REQUEST_LINES.skips() || skips_over_tls("the limit of 4096 bytes is one of plain connections") {
         return;
     }
     let space = Space::new();
-    let key = space.key(&format!("{}x", longest_name(&space)));
-    let fresh = || Config::new(&[server().endpoint()]).protocol(ETCD_PROTOCOL_V2).build();
-    fresh().set(&key, "one").expect("on the connection of the read before it");
-    // One that does not know yet what it speaks asks for something shorter first.
-    Client::of(&server().endpoint()).get(&key).expect("on the connection of that question");
-    let failure = fresh().get(&key).expect_err("etcd resets the connection");
-    assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_IO]), "{failure:?}");
-    assert!(failure.message.contains("4096 bytes"), "{}", failure.message);
-    space.client.set(&space.key("short"), "").expect("set");
-    space.client.update(&key, "two").expect("on a connection that etcd knows");
-    let listed = space.stored(space.dir()).children;
-    assert!(listed.iter().any(|child| child.key == key && child.value == "two"), "{listed:?}");
+    space.client.set(&space.key("short"), "").expect("a connection that etcd knows");
+    for name in [format!("{}x", longest_name(&space)), "字".repeat(500), "k".repeat(33_000)] {
+        let key = space.key(&name);
+        for client in [&space.client, &Client::of(&server().endpoint())] {
+            let watch = client.watch(&key, &Watch::default()).and_then(|watcher| watcher.next_within(10_000));
+            let append = client.create_in_order(&key, "one", None);
+            for result in [watch, client.set(&key, "one"), client.get(&key), client.delete(&key), append] {
+                let failure = result.expect_err("too long");
+                assert_eq!((failure.status, failure.outcome), (ETCD_ERR_INVALID_ARGUMENT, ETCD_NOT_APPLIED));
+                assert!(failure.message.contains("etcd takes 4096"), "{}", failure.message);
+            }
+        }
+    }
+    assert_eq!(space.stored(space.dir()).children.len(), 1);
 }
 
 #[test]

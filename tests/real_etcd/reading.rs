@@ -6,8 +6,8 @@ use etcd_test_harness::capi::status::*;
 
 use crate::space::{Space, node_of, refusal};
 
-const RECURSIVE: Get = Get { recursive: true, sort: false, quorum: false };
-const SORTED: Get = Get { recursive: true, sort: true, quorum: false };
+const RECURSIVE: Get = Get { recursive: true, sort: false, quorum: false, no_ttls: false };
+const SORTED: Get = Get { recursive: true, sort: true, quorum: false, no_ttls: false };
 
 #[test]
 fn a_get_gives_the_node_as_it_is_on_the_server() {

@@ -15,6 +15,7 @@ type GetOptions struct {
 	Sort      bool // the children by their keys
 	Quorum    bool // no local read, even with Config.LocalReads
 	Local     bool // a local read, even without Config.LocalReads: one member answers from its own copy, which can be old
+	NoTTLs    bool // over v3, no request for the TTL of each key: such a node has no TTL, and TTLIsGuessed
 }
 
 func (o *GetOptions) c() (*C.etcd_get_options, error) {
@@ -27,6 +28,7 @@ func (o *GetOptions) c() (*C.etcd_get_options, error) {
 	c := C.etcd_get_options_new()
 	C.etcd_get_options_set_recursive(c, flag(o.Recursive))
 	C.etcd_get_options_set_sort(c, flag(o.Sort))
+	C.etcd_get_options_set_no_ttls(c, flag(o.NoTTLs))
 	if o.Quorum || o.Local {
 		C.etcd_get_options_set_quorum(c, flag(o.Quorum))
 	}

@@ -33,10 +33,11 @@ def compared_value(prev_value: Value) -> bytes:
     return value
 
 
-def get_options(recursive: bool, sort: bool, quorum: bool | None) -> Handle:
+def get_options(recursive: bool, sort: bool, quorum: bool | None, no_ttls: bool) -> Handle:
     options: Handle = lib.etcd_get_options_new()
     check(lib.etcd_get_options_set_recursive(options, flag("recursive", recursive)))
     check(lib.etcd_get_options_set_sort(options, flag("sort", sort)))
+    check(lib.etcd_get_options_set_no_ttls(options, flag("no_ttls", no_ttls)))
     if (quorum := flag_if_given("quorum", quorum)) is not None:
         check(lib.etcd_get_options_set_quorum(options, quorum))
     return options

@@ -21,9 +21,16 @@ class Requests:
         self._request = client._request
 
     def get(
-        self, key: str, recursive: bool, sort: bool, quorum: Optional[bool], context: Optional[Context], timeout: Optional[Seconds]
+        self,
+        key: str,
+        recursive: bool,
+        sort: bool,
+        quorum: Optional[bool],
+        no_ttls: bool,
+        context: Optional[Context],
+        timeout: Optional[Seconds],
     ) -> Call[Response]:
-        options = _options.get_options(recursive, sort, quorum)
+        options = _options.get_options(recursive, sort, quorum, no_ttls)
         return self._request(lib.etcd_keys_get_async, take_response, context, timeout, text("key", key), options)
 
     def set(

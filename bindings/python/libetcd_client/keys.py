@@ -45,11 +45,15 @@ class Keys(ClientPart):
         recursive: bool = False,
         sort: bool = False,
         quorum: bool | None = None,
+        no_ttls: bool = False,
         context: Context | None = None,
         timeout: Seconds | None = None,
     ) -> Response:
-        """Reads a key or lists a directory. It sees every acknowledged write, unless `quorum` or the setting `quorum_reads` is false."""
-        return Requests(self).get(key, recursive, sort, quorum, context, timeout).result()
+        """Reads a key or lists a directory. It sees every acknowledged write, unless `quorum` or the setting `quorum_reads` is false.
+
+        `no_ttls` saves, over v3, a request for each key with a TTL. Such a node then has none, and `ttl_is_guessed`.
+        """
+        return Requests(self).get(key, recursive, sort, quorum, no_ttls, context, timeout).result()
 
     def set(
         self,
@@ -134,10 +138,14 @@ class AsyncKeys(ClientPart):
         recursive: bool = False,
         sort: bool = False,
         quorum: bool | None = None,
+        no_ttls: bool = False,
         timeout: Seconds | None = None,
     ) -> Response:
-        """Reads a key or lists a directory. It sees every acknowledged write, unless `quorum` or the setting `quorum_reads` is false."""
-        return await self._core.wait_async(Requests(self).get(key, recursive, sort, quorum, None, timeout))
+        """Reads a key or lists a directory. It sees every acknowledged write, unless `quorum` or the setting `quorum_reads` is false.
+
+        `no_ttls` saves, over v3, a request for each key with a TTL. Such a node then has none, and `ttl_is_guessed`.
+        """
+        return await self._core.wait_async(Requests(self).get(key, recursive, sort, quorum, no_ttls, None, timeout))
 
     async def set(
         self,

@@ -110,7 +110,8 @@ pub unsafe extern "C" fn etcd_client_free(client: *mut etcd_client) {
 ///
 /// It also ends the client's sessions, locks and registrations, freed or not, and revokes their leases, except those of
 /// detached sessions. If etcd cannot be reached, it tries until shortly before the timeout, but no longer than the
-/// leases last. They then expire, which is no error. The same goes for its receipts, for at most a second.
+/// leases last. They then expire, which is no error. The same goes for its receipts, for at most a second, and for the
+/// leases that its writes with a TTL have left without a key. Freeing a client without closing it leaves those to expire.
 ///
 /// ETCD_ERR_DEADLINE_EXCEEDED: work was still in progress when the timeout expired. The client is closed anyway.
 /// ETCD_ERR_INVALID_ARGUMENT: client is NULL, or timeout_ms is negative.

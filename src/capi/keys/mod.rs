@@ -57,7 +57,7 @@ unsafe fn get(client: &Client, key: *const c_char, options: *const etcd_get_opti
 /// etcd_config_set_quorum_reads. It may be retried on each endpoint until one responds.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: client or key is NULL, or the key is not UTF-8, exceeds 60000 bytes when encoded with its
-/// prefix, or escapes the key space with "..".
+/// prefix (over v2 without TLS, about 4000), or escapes the key space with "..".
 /// ETCD_ERR_API: etcd refused the request; the code is ETCD_API_KEY_NOT_FOUND if the key does not exist.
 /// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
 /// ETCD_ERR_CLUSTER: no endpoint returned a usable response.

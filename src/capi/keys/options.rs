@@ -116,6 +116,16 @@ pub unsafe extern "C" fn etcd_get_options_set_quorum(options: *mut etcd_get_opti
     guard::set(options, |options| options.quorum = Some(on != 0))
 }
 
+/// If `on` is non-zero, the get does not ask for TTLs, which over v3 takes a request for each key that has one. Such a
+/// node then shows no TTL, and etcd_node_ttl_is_guessed is true for it. Over v2 the TTLs come with the keys, and this
+/// changes nothing. Default: 0.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_get_options_set_no_ttls(options: *mut etcd_get_options, on: c_int) -> etcd_status {
+    guard::set(options, |options| options.no_ttls = on != 0)
+}
+
 /// Creates options with default values. The caller frees them with etcd_set_options_free. Returns NULL only when out of
 /// memory.
 #[unsafe(no_mangle)]

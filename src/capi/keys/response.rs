@@ -304,8 +304,8 @@ pub unsafe extern "C" fn etcd_node_ttl(node: *const etcd_node) -> i64 {
 /// was written, counted from now, or no TTL and no expiration if the client has never heard that. Do not write such a
 /// TTL back, or plan a renewal by it, but read the key again. Returns false for a node that has no TTL in the store.
 ///
-/// That happens only over v3, in an event, the previous node of a write, or a get without a quorum. A get with a quorum
-/// fails instead, unless the node's lease has just ended.
+/// That happens only over v3, in an event, the previous node of a write, or a get without a quorum or without TTLs. Any
+/// other get fails instead, unless the node's lease has just ended.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_node_ttl_is_guessed(node: *const etcd_node) -> bool {
     read_node(node, false, |object, node| object.response.is_ttl_guessed(node))

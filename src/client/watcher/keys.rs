@@ -16,7 +16,7 @@ use crate::cluster::watch::inbox::Contents;
 use crate::cluster::watch::start::Start;
 use crate::cluster::watch::{Events, report};
 use crate::common::backoff::pauses;
-use crate::common::error::Result;
+use crate::common::error::{Error, Result};
 use crate::common::mutex::Mutex;
 use crate::compat::watch::CompatWatch;
 use crate::rt::future::BoxFuture;
@@ -139,6 +139,11 @@ async fn follow(subject: Subject, dispatcher: Dispatcher, events: Arc<Events>) {
         }
     }
     if dispatcher.protocol() == Protocol::V2 {
+        if let Err(error) = watched.require_sendable(dispatcher.cluster()) {
+            // Writes would otherwise read the key, to fix the start.
+            drop(start_over_v2);
+            return keep_reporting(&events, error).await;
+        }
         let state = dispatcher.state.v2_watches.clone();
         let mut follower = HttpWatch::new(dispatcher.caller, state, &key, watched, options, start_over_v2, events);
         return Box::pin(async move { follower.run().await }).await;
@@ -147,8 +152,13 @@ async fn follow(subject: Subject, dispatcher: Dispatcher, events: Arc<Events>) {
     match CompatWatch::new(dispatcher.into_v3(), state, key, options, start_over_v3, events.clone()) {
         Ok(mut follower) => Box::pin(async move { follower.run().await }).await,
         // The keys prefix is valid only on v2.
-        Err(error) => loop {
-            report(&events, &mut pauses, error.clone()).await;
-        },
+        Err(error) => keep_reporting(&events, error).await,
+    }
+}
+
+async fn keep_reporting(events: &Events, error: Error) {
+    let mut pauses = pauses::BACKGROUND;
+    loop {
+        report(events, &mut pauses, error.clone()).await;
     }
 }

@@ -62,7 +62,7 @@ async fn run_alone(turn: Turn<'_>, procedure: &mut KeysProcedure<'_>) -> Result<
 fn complete(procedure: &KeysProcedure<'_>, response: &RangeResponse) -> Option<Result<Value>> {
     let (file, header, state) = (response.kvs.first()?, response.header.as_ref()?, procedure.state);
     let lifetimes = &match lease::own(&file.key, file.lease) {
-        0 => Lifetimes::default(),
+        lease if lease == 0 || !procedure.operation.wants_ttls() => Lifetimes::default(),
         lease => Lifetimes::from_known(lease, &state.known_leases.current(file, header)?),
     };
     state.no_file_hint.record(false);

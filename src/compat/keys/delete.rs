@@ -4,6 +4,7 @@ use bytes::Bytes;
 
 use super::call::{Change, KeysCall};
 use super::conditions::{comparisons, expected_value, mismatch};
+use super::deleted_tree;
 use super::reach::{Found, Goal, Reach, Subject, as_marker};
 use super::refused::StoreError;
 use super::tree_key::TreeKey;
@@ -49,9 +50,9 @@ async fn apply(call: KeysCall<'_>, options: &DeleteOptions) -> Result<Change> {
             // The branch that has found the tree has also deleted it.
             Found::Directory(first) if options.recursive => {
                 call.attempt.progress.mark_applied();
-                let was_empty = first.key == key.directory() && responses.last_delete()?.deleted == 1;
-                if !was_empty {
-                    Box::pin(call.state.lease_pool.on_tree_deleted(call, &header)).await;
+                let count = responses.last_delete()?.deleted;
+                if count > 1 || first.key != key.directory() {
+                    Box::pin(deleted_tree::release_leases(call, header.revision, count)).await;
                 }
                 return Ok(removal("delete", header, Some(as_marker(key, first))));
             }

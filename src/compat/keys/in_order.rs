@@ -4,8 +4,9 @@
 //! revision that the store has reached is a valid name, unless the marker has changed since. For a moment after a create,
 //! the revision of the client's last write serves, and saves a read.
 //!
-//! In a busy queue the marker never stays unchanged for the round trip of a distant client. So after a conflict a create
-//! offers a name for each revision that the marker is likely to have by then, and etcd chooses among them.
+//! After a conflict a create pauses, reads the marker and tries again. But in a busy queue the marker never stays unchanged
+//! for the round trip of a distant client. So later tries offer a name for each revision that the marker is likely to have
+//! by then, and etcd chooses among them.
 
 use std::ops::Range;
 use std::sync::atomic::Ordering;
@@ -21,6 +22,7 @@ use super::lease::Reason;
 use super::reach::{Found, Reach, marker};
 use super::tree_key::TreeKey;
 use crate::cluster::attempt::Failed;
+use crate::common::random;
 use crate::compat::txn::{
     Responses, exists, is_empty, is_missing, nested, put, read_one, was_changed_after, was_changed_at,
     was_changed_before,
@@ -42,6 +44,16 @@ const MAX_SNAPSHOT_AGE: Duration = Duration::from_secs(1);
 
 /// If a set has taken the next name, only the store's next write brings another.
 const PAUSE_FOR_TAKEN_NAME: Duration = Duration::from_millis(20);
+
+/// How many tries offer only one name.
+const SINGLE_OFFERS: u32 = 3;
+
+/// The pause between those tries is random, and at most so many round trips and so long.
+const PAUSE_ROUND_TRIPS: u32 = 4;
+const MAX_PAUSE: Duration = Duration::from_millis(200);
+
+/// The round trips that a call must have left for a pause. A distant producer needs its time for the later tries.
+const NEEDED_FOR_PAUSE: u32 = 32;
 
 /// Each offer repeats the value, and every member writes all of them to its log.
 const MAX_OFFERS: usize = 64;
@@ -108,6 +120,7 @@ impl<'a> Append<'a> {
         let mut forecast = Forecast::new(self.value.len() + KEYS_PER_OFFER * self.child(0).file().len());
         loop {
             let likely = forecast.likely_revisions(snapshot.revision);
+            let sent_at = clock::now();
             let result = if !snapshot.has_marker {
                 Box::pin(self.create_with_directory(snapshot.revision, held)).await
             } else if likely.is_empty() {
@@ -124,7 +137,13 @@ impl<'a> Append<'a> {
                     let changed_at = marker.as_ref().map_or(0, |marker| marker.mod_revision);
                     let had_wrong_lease = self.inheritance.learn(marker.as_ref());
                     if changed_at > snapshot.revision {
-                        call.notes.conflicts.fetch_add(1, Ordering::Relaxed);
+                        let conflicts = call.notes.conflicts.fetch_add(1, Ordering::Relaxed) + 1;
+                        if let Some(pause) = self.pause_after(conflicts, clock::since(sent_at)) {
+                            clock::sleep(pause).await;
+                            self.call = held.replace_if_aged(self.call).await?;
+                            snapshot = self.fetch_snapshot().await?;
+                            continue;
+                        }
                         forecast.on_conflict(changed_at.saturating_sub(snapshot.revision));
                     } else if header.revision == snapshot.revision && snapshot.witness.is_none() && !had_wrong_lease {
                         call.notes.is_name_taken.store(true, Ordering::Relaxed);
@@ -144,6 +163,15 @@ impl<'a> Append<'a> {
                 Err(attempt_error) => return Err(attempt_error),
             }
         }
+    }
+
+    /// Returns None if the next try should offer many names.
+    fn pause_after(&self, conflicts: u32, round_trip: Duration) -> Option<Duration> {
+        let has_time = self.call.time_left().is_none_or(|left| left > round_trip.saturating_mul(NEEDED_FOR_PAUSE));
+        if conflicts >= SINGLE_OFFERS || !has_time {
+            return None;
+        }
+        Some(round_trip.saturating_mul(PAUSE_ROUND_TRIPS).min(MAX_PAUSE).mul_f64(random::generator().f64()))
     }
 
     async fn fetch_snapshot(&mut self) -> Result<Snapshot> {

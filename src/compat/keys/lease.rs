@@ -1,17 +1,13 @@
 //! The leases of keys with a TTL: their ids, and the requests about them. Each such file or directory has its own.
 //! `lease_pool.rs` decides when these requests are made.
 
-use std::time::Duration;
-
 use super::known_leases::Known;
 use crate::common::random;
-use crate::net::deadline::{Budget, MAX_WAIT};
-use crate::rt;
-use crate::rt::clock;
+use crate::net::deadline::Budget;
 use crate::rt::future::BoxFuture;
 use crate::types::keys::Ttl;
 use crate::v3::endpoint_attempt::{EndpointAttempt, Result};
-use crate::v3::lease::auxiliary;
+use crate::v3::lease::{auxiliary, emptied};
 use crate::v3::watch::commits::Moment;
 use crate::v3::wire::messages::{
     LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseTimeToLiveRequest, LeaseTimeToLiveResponse, ResponseHeader,
@@ -33,9 +29,6 @@ const REFRESH_BIT: i64 = 1 << (TAG_SHIFT - 1);
 /// The byte after a directory's tag is its depth, which tells from any key on the lease whose TTL that is. It counts the
 /// levels of the flat key, so that clients with different roots agree: the marker `/a/b/` has 2.
 const DEPTH_SHIFT: u32 = 32;
-
-/// A revoke is abandoned after this time, since the lease expires anyway.
-const REVOKE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Why a key gets a lease.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -167,42 +160,29 @@ pub async fn describe(attempt: EndpointAttempt<'_>, id: i64) -> Result<LeaseTime
 
 /// Whether it is a living lease of the library, to which no other program has attached a key.
 pub fn is_unused(description: &LeaseTimeToLiveResponse) -> bool {
-    is_ours(description.id) && description.ttl > 0 && description.keys.is_empty()
-}
-
-async fn revoke(attempt: EndpointAttempt<'_>, id: i64) {
-    if is_ours(id) {
-        drop(clock::timeout(REVOKE_TIMEOUT, auxiliary::revoke(attempt, id)).await);
-    }
-}
-
-pub async fn revoke_if_unused(attempt: EndpointAttempt<'_>, id: i64) -> Result<()> {
-    // A blocking client may read the answer only during its next call.
-    if let Ok(description) = clock::timeout(MAX_WAIT, describe(attempt, id)).await
-        && is_unused(&description?)
-    {
-        revoke(attempt, id).await;
-    }
-    Ok(())
+    is_ours(description.id) && emptied::is_empty(description)
 }
 
 /// For a lease that is known to be empty.
 pub fn spawn_revoke(attempt: EndpointAttempt<'_>, id: i64) {
-    spawn(attempt, id, |attempt, id| Box::pin(revoke(attempt, id)));
+    spawn(attempt, id, |attempt, id| Box::pin(emptied::revoke(attempt, id)));
 }
 
-pub fn spawn_revoke_if_unused(attempt: EndpointAttempt<'_>, id: i64) {
-    spawn(attempt, id, |attempt, id| Box::pin(async move { drop(revoke_if_unused(attempt, id).await) }));
+pub fn spawn_revoke_if_empty(attempt: EndpointAttempt<'_>, id: i64) {
+    spawn(attempt, id, |attempt, id| Box::pin(async move { drop(emptied::revoke_if_empty(attempt, id).await) }));
 }
 
 /// Starts work at the endpoint of a call, which does not wait for it.
 fn spawn(attempt: EndpointAttempt<'_>, id: i64, work: fn(EndpointAttempt<'_>, i64) -> BoxFuture<'_, ()>) {
+    if !is_ours(id) {
+        return;
+    }
     let api = attempt.api.with_context(None);
     let endpoint = attempt.endpoint.clone();
-    rt::spawn(attempt.api.cluster().poison.guard(async move {
+    emptied::spawn(attempt.api, async move {
         let member = api.at_member(&endpoint, Budget::default());
         work(member.attempt(), id).await;
-    }));
+    });
 }
 
 #[cfg(test)]

@@ -9,10 +9,12 @@
 //! - It was a directory's. Watchers ask it about the deletes in that directory. It is never reused.
 //! - This client will probably want one like it. A heartbeat then costs etcd one proposal and not three.
 //!
+//! Only the first reason outlasts the client. Closing revokes the other leases in the list.
+//!
 //! A lease is reused only in the term of its grant. A former leader that wakes up revokes the leases that it knows and
 //! takes for expired, however often its successor has renewed them.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 use std::pin::pin;
 use std::time::{Duration, Instant};
 
@@ -20,27 +22,26 @@ use super::call::{Change, KeysCall};
 use super::known_leases::Known;
 use super::lease::{self, Grant, Lease, Reason, is_ours};
 use super::lifetimes::Lifetimes;
-use super::tree_pages::TreePages;
 use crate::common::error::{Effect, Error};
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::compat::txn::{Responses, put, read_key, was_changed_at};
 use crate::net::deadline::{Budget, MAX_SHARE};
 use crate::rt::clock;
-use crate::rt::future::{First, first, join_bounded};
+use crate::rt::future::{First, first};
 use crate::types::keys::Ttl;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use crate::v3::lease::is_proven;
 use crate::v3::watch::commits::Moment;
-use crate::v3::wire::messages::{KeyValue, PutRequest, ResponseHeader, TxnRequest};
+use crate::v3::wire::messages::{KeyValue, PutRequest, TxnRequest};
 
 /// A watcher that is behind by more than both of these takes a delete for an expiry.
-const KEPT_COUNT: usize = 1024;
+pub const KEPT_COUNT: usize = 1024;
 const KEPT_TIME: Duration = Duration::from_secs(60);
 
 /// Each write revokes more surplus leases than it can add. Of concurrent writes, one also works off a backlog.
 const REVOKES_PER_WRITE: usize = 2;
-const REVOKES_AT_ONCE: usize = 32;
+const REVOKES_OF_BACKLOG: usize = 32;
 
 /// A grpc-proxy passes renewals on only twice a second, or not at all. If one of the two requests for a used lease takes
 /// this much longer than the other, new leases are granted for `PAUSE`.
@@ -65,23 +66,33 @@ struct Detached {
     id: i64,
     /// None if it must not be reused.
     grant: Option<Grant>,
+    /// Whether a key was deleted from it.
+    shows_delete: bool,
     since: Instant,
     /// What it had left at that time, or `Duration::MAX` if that is unknown.
     remainder: Duration,
 }
 
 impl Detached {
+    fn new(id: i64, grant: Option<Grant>, remainder: Duration) -> Detached {
+        let shows_delete = grant.is_some_and(|grant| grant.shows_delete);
+        Detached { id, grant: grant.filter(|_| lease::is_of_file(id)), shows_delete, since: clock::now(), remainder }
+    }
+
+    fn not_for_reuse(id: i64, grant: Grant) -> Detached {
+        Detached { grant: None, ..Detached::new(id, Some(grant), Duration::MAX) }
+    }
+
     fn is_alive(&self, now: Instant) -> bool {
         now.saturating_duration_since(self.since) < self.remainder
     }
 }
 
 impl List {
-    fn add(&mut self, id: i64, grant: Option<Grant>, remainder: Duration) {
-        let grant = grant.filter(|_| lease::is_of_file(id));
+    fn add(&mut self, lease: Detached) {
         // Without memory, the lease is left to expire.
-        if is_ours(id) && self.detached.try_reserve(1).is_ok() {
-            self.detached.push_back(Detached { id, grant, since: clock::now(), remainder });
+        if is_ours(lease.id) && self.detached.try_reserve(1).is_ok() {
+            self.detached.push_back(lease);
         }
     }
 
@@ -150,13 +161,13 @@ impl LeasePool {
             list.reuse_paused_until = Some(clock::now() + PAUSE);
         }
         let (Ok(Ok(renewed)), Ok(Ok(answer))) = (renewed, answer) else {
-            list.add(id, None, Duration::MAX);
+            list.add(Detached::not_for_reuse(id, grant));
             return None;
         };
         let header = renewed.header.unwrap_or_default();
         if header.raft_term != grant.term {
             list.end_term(grant.term);
-            list.add(id, None, Duration::MAX);
+            list.add(Detached::not_for_reuse(id, grant));
             return None;
         }
         let is_usable = renewed.ttl > 0 && answer.keys.is_empty();
@@ -166,7 +177,7 @@ impl LeasePool {
     /// Takes back a lease that is certainly on no key, and that no request under way can attach.
     pub fn give_back(&self, attempt: EndpointAttempt<'_>, lease: Lease) {
         if lease.is_reused {
-            self.0.lock().add(lease.id, Some(lease.grant), lease.time_left.remainder());
+            self.0.lock().add(Detached::new(lease.id, Some(lease.grant), lease.time_left.remainder()));
         } else {
             lease::spawn_revoke(attempt, lease.id);
         }
@@ -175,7 +186,7 @@ impl LeasePool {
     /// Takes back the lease of a write that has succeeded without it. A heartbeat wants one like it again.
     pub fn on_unneeded(&self, attempt: EndpointAttempt<'_>, lease: Lease) {
         if Reason::of(lease.id) == Reason::Refresh && !self.0.lock().is_reuse_paused() {
-            self.0.lock().add(lease.id, Some(lease.grant), lease.time_left.remainder());
+            self.0.lock().add(Detached::new(lease.id, Some(lease.grant), lease.time_left.remainder()));
         } else {
             self.give_back(attempt, lease);
         }
@@ -205,8 +216,22 @@ impl LeasePool {
             let next_ttl = attached.map(|lease| lease.grant.ttl);
             lifetimes = lifetimes.merge(Box::pin(self.on_detached(call, change, previous, next_ttl)).await)?;
         }
+        if let Some(previous) = &change.previous
+            && change.was_removed
+            && lease::own(&previous.key, previous.lease) != previous.lease
+        {
+            self.on_deleted_in_directory(previous.lease);
+        }
         self.revoke_surplus(call);
         Ok(lifetimes)
+    }
+
+    /// The lease is still the directory's, but closing must spare it if the directory gives it up.
+    fn on_deleted_in_directory(&self, id: i64) {
+        let is_listed = self.0.lock().detached.iter().rev().take(KEPT_COUNT).any(|lease| lease.id == id);
+        if !is_listed {
+            self.keep_as_sign_of_delete(id, None, Duration::MAX);
+        }
     }
 
     /// For a key that was written in a later term than its lease began in. Returns the lease that it has in the end.
@@ -249,7 +274,7 @@ impl LeasePool {
             let was_deleted = lease::describe(call.attempt, old.id).await?.ttl >= 0;
             return Ok(was_deleted.then_some(old));
         }
-        self.0.lock().add(old.id, None, Duration::MAX);
+        self.0.lock().add(Detached::not_for_reuse(old.id, old.grant));
         change.header = header;
         change.node.mod_revision = header.revision;
         change.node.lease = new.id;
@@ -274,20 +299,21 @@ impl LeasePool {
         let is_wanted = grant.is_some_and(|grant| Some(grant.ttl) == next_ttl) && !self.0.lock().is_reuse_paused();
         let was_refreshed = lease::is_refreshed(change.node.lease, Some(id));
         let is_kept = shows_delete || was_refreshed || is_wanted || lease::is_of_directory(id);
+        let keep = |remainder| self.0.lock().add(Detached { shows_delete, ..Detached::new(id, grant, remainder) });
         if is_kept && let Some(known) = known_leases.current(previous, &change.header) {
-            self.0.lock().add(id, grant, known.remainder());
+            keep(known.remainder());
             return Lifetimes::from_known(id, &known);
         }
         let asked_at = Moment::now();
         let asking = lease::describe(call.attempt, id);
         let Some(Ok(answer)) = call.after_write(PATIENCE_AFTER_WRITE, asking).await else {
-            self.0.lock().add(id, grant, Duration::MAX);
+            keep(Duration::MAX);
             return Lifetimes::guessed(known_leases, id);
         };
         let known = known_leases.interpret(id, &answer, asked_at);
         if lease::is_unused(&answer) {
             if is_kept {
-                self.0.lock().add(id, grant, known.remainder());
+                keep(known.remainder());
             } else {
                 lease::spawn_revoke(call.attempt, id);
             }
@@ -295,40 +321,33 @@ impl LeasePool {
         Lifetimes::from_known(id, &known)
     }
 
-    /// Collects the leases of a deleted tree, and revokes as many surplus ones. The call waits for that, because a
-    /// blocking client works only during its calls, and would fall behind. What it does not get to is left to expire.
-    pub async fn on_tree_deleted(&self, call: KeysCall<'_>, header: &ResponseHeader) {
-        let collecting = async {
-            let count = self.collect_tree(call, header.revision.saturating_sub(1)).await?;
-            let surplus = std::iter::from_fn(|| self.0.lock().take_surplus()).take(count);
-            let revokes = surplus.map(|id| lease::revoke_if_unused(call.attempt, id));
-            join_bounded(revokes, REVOKES_AT_ONCE, Vec::new()).await
-        };
-        drop(call.after_write(MAX_SHARE, collecting).await);
+    /// `remainder` is what the lease has left, or `Duration::MAX` if that is unknown.
+    pub fn keep_as_sign_of_delete(&self, id: i64, grant: Option<Grant>, remainder: Duration) {
+        self.0.lock().add(Detached { shows_delete: true, ..Detached::new(id, grant, remainder) });
     }
 
-    /// Reads the tree as it was, up to the first full page without one of the library's leases. Returns their number.
-    async fn collect_tree(&self, call: KeysCall<'_>, revision: i64) -> Result<usize> {
-        let known_leases = &call.state.known_leases;
-        let marker = call.tree_key.directory();
-        let mut pages = TreePages::new(call.tree_key, revision);
-        let mut count = 0;
-        loop {
-            let page = pages.next(call.attempt).await?;
-            let count_before = count;
-            for kv in &page.keys {
-                // The marker is the previous node of the delete, whose lease `on_written` settles.
-                if kv.key != marker && is_ours(lease::own(&kv.key, kv.lease)) {
-                    let grant = known_leases.grant(kv.lease).map(Grant::after_delete);
-                    let known = known_leases.current(kv, &page.header);
-                    self.0.lock().add(kv.lease, grant, known.map_or(Duration::MAX, |known| known.remainder()));
-                    count += 1;
-                }
-            }
-            if page.is_last || (page.is_full && count == count_before) {
-                return Ok(count);
-            }
+    /// Leaves a lease to later writes, which take it before the kept ones, or to the closing.
+    pub fn revoke_later(&self, id: i64) {
+        let detached = &mut self.0.lock().detached;
+        if detached.try_reserve(1).is_ok() {
+            detached.push_front(Detached::new(id, None, Duration::MAX));
         }
+    }
+
+    /// Takes at most `count` leases that have been kept for long enough.
+    pub fn take_surplus(&self, count: usize) -> Vec<i64> {
+        let mut list = self.0.lock();
+        std::iter::from_fn(|| list.take_surplus()).take(count).collect()
+    }
+
+    /// For a client that closes. Returns the leases that are no sign of a delete.
+    pub fn take_unwanted(&self) -> Vec<i64> {
+        let now = clock::now();
+        let detached = std::mem::take(&mut self.0.lock().detached);
+        let signs = detached.iter().filter(|lease| lease.shows_delete);
+        let spared: BTreeSet<i64> = signs.map(|lease| lease.id).filter(|id| lease::is_of_directory(*id)).collect();
+        let is_unwanted = |lease: &&Detached| !lease.shows_delete && !spared.contains(&lease.id) && lease.is_alive(now);
+        detached.iter().filter(is_unwanted).map(|lease| lease.id).collect()
     }
 
     fn revoke_surplus(&self, call: KeysCall<'_>) {
@@ -336,12 +355,11 @@ impl LeasePool {
         let mut count = REVOKES_PER_WRITE;
         if list.backlog_swept_at.is_none_or(|swept_at| swept_at <= call.notes.started) {
             list.backlog_swept_at = Some(clock::now());
-            count = REVOKES_AT_ONCE;
+            count = REVOKES_OF_BACKLOG;
         }
-        let surplus: Vec<i64> = std::iter::from_fn(|| list.take_surplus()).take(count).collect();
         drop(list);
-        for id in surplus {
-            lease::spawn_revoke_if_unused(call.attempt, id);
+        for id in self.take_surplus(count) {
+            lease::spawn_revoke_if_empty(call.attempt, id);
         }
     }
 }

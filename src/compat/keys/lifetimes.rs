@@ -75,6 +75,9 @@ impl Lifetimes {
         header: &ResponseHeader,
         keys: impl Iterator<Item = &KeyValue>,
     ) -> Result<Lifetimes> {
+        if !call.operation.wants_ttls() {
+            return Ok(Lifetimes::default());
+        }
         let known_leases = &call.state.known_leases;
         let leased = keys.filter(|key| lease::own(&key.key, key.lease) != 0);
         let mut leased = memory::collect(leased.map(|key| (key, known_leases.current(key, header))), LEASES)?;

@@ -149,17 +149,18 @@ async fn read_rest(api: &Api, procedure: &KeysProcedure<'_>, unfinished: Unfinis
     cursor.sizer.record(page.len() as u64, page.iter().map(size_of).sum());
     loop {
         let next = page.last().and_then(|last| listing.end_of_subdirectory(&last.key));
-        let (keys, bytes) = (listing.kept.len(), listing.bytes);
+        let keys = page.len() as u64;
+        let kept_before = listing.kept.len();
         listing.add(page, api.config().max_body)?;
         if let Some(next) = next {
             cursor.skip_to(next);
-            cursor.sizer.record_use((listing.kept.len() - keys) as u64, listing.bytes - bytes);
+            cursor.sizer.record_skip((listing.kept.len() - kept_before) as u64, keys, count);
         }
         let Some(response) = scan::next_keys_of_listing(api, &mut cursor).await? else { break };
         page = memory::collect(response.root.entries.iter().map(|entry| stored(entry, &response.buffer)), NODES)?;
     }
     let tree = listing.finish(&procedure.root);
-    if tree.keys().any(|key| lease::own(&key.key, key.lease) != 0) {
+    if procedure.operation.wants_ttls() && tree.keys().any(|key| lease::own(&key.key, key.lease) != 0) {
         return api.run(&WithLifetimes { procedure, header, tree }).await;
     }
     let nodes = Nodes { root: &procedure.root, lifetimes: &Lifetimes::default() };

@@ -8,7 +8,8 @@
 //! dead member, and apply it at most once. The operations are in `get.rs`, `listing.rs`, `set.rs`,
 //! `in_order.rs` and `delete.rs`. `conditions.rs` translates v2's conditions, `reach.rs` and `ancestors.rs` decide which keys
 //! a write names, and `refused.rs` has the error codes and advice. `lease_pool.rs` owns the leases that give keys their TTLs,
-//! `held_lease.rs` keeps that of a slow write fresh, `lease_query.rs` asks what they have left, and `lifetimes.rs` shows it.
+//! `deleted_tree.rs` releases those of a whole tree, `held_lease.rs` keeps that of a slow write fresh,
+//! `lease_query.rs` asks what they have left, and `lifetimes.rs` shows it.
 //! `batched_get.rs` and `known_leases.rs` only save requests.
 //!
 //! For the TTL of a directory, `inheritance.rs` has the writes inside it, and `directory.rs` and `tree_move.rs` its update.
@@ -18,6 +19,7 @@ mod batched_get;
 mod call;
 mod conditions;
 mod delete;
+mod deleted_tree;
 mod directory;
 mod directory_refusals;
 #[cfg(any(test, feature = "test-fuzz"))]

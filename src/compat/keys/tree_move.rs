@@ -93,13 +93,13 @@ struct Plan<'a> {
 impl<'a> Plan<'a> {
     /// Returns None if the directory has gone.
     async fn read(call: KeysCall<'a>, target: i64) -> Result<Option<Plan<'a>>> {
-        let mut pages = TreePages::new(call.tree_key, 0);
+        let mut pages = TreePages::new(call.tree_key);
         let mut page = pages.next(call.attempt).await?;
         let Some(first) = page.keys.first().cloned() else { return Ok(None) };
         let mut plan = Plan {
             call,
             target,
-            revision: page.header.revision,
+            revision: pages.revision(),
             first,
             puts: Vec::new(),
             markers: BTreeSet::new(),
@@ -138,7 +138,7 @@ impl<'a> Plan<'a> {
     }
 
     fn add_move(&mut self, stored: &KeyValue) -> Result<()> {
-        // A copy, because the key would keep the values of its whole page in memory.
+        // A copy, because the key would keep its whole page in memory.
         let key = Bytes::copy_from_slice(&stored.key);
         if key.ends_with(b"/") {
             self.markers.insert(key.clone());

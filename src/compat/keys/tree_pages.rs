@@ -1,65 +1,105 @@
-//! Reads a whole tree at one revision, for a write that needs the leases of its keys. The values come along, because
-//! etcd 3.7 would leave out the leases with them.
+//! Reads the keys of a whole tree with their leases at one revision, and without their values.
+//!
+//! etcd 3.7 leaves out the leases with the values, unless it has to sort by value. But with a limit, such a range loses
+//! keys. So a plain range finds where a page ends, and a sorted one without a limit reads that span again.
+
+use bytes::Bytes;
 
 use super::tree_key::TreeKey;
 use crate::cluster::attempt::Failed;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
+use crate::v3::wire::messages::range_request::SortTarget;
 use crate::v3::wire::messages::{KeyValue, RangeRequest, RangeResponse, ResponseHeader};
 use crate::v3::wire::method;
 
-/// The first page is short, because the size of its values is unknown.
-const FIRST_PAGE_KEYS: i64 = 16;
-const PAGE_KEYS: usize = 1024;
-const PAGE_BYTES: usize = 1 << 20;
+/// The most keys of a page. etcd holds their values in memory while it builds the response.
+const PAGE_KEYS: i64 = 1024;
 
-/// Holds the request for the next page.
-pub struct TreePages(RangeRequest);
+pub struct TreePages {
+    /// For the next page.
+    request: RangeRequest,
+    /// The keys that have not been read, if their number is known.
+    remaining: Option<i64>,
+}
 
 pub struct Page {
     pub header: ResponseHeader,
     pub keys: Vec<KeyValue>,
     pub is_last: bool,
-    /// Whether it is about as large as pages get.
-    pub is_full: bool,
 }
 
 impl TreePages {
-    /// A revision of 0 stands for the newest.
-    pub fn new(tree: &TreeKey, revision: i64) -> TreePages {
-        TreePages(RangeRequest {
+    /// Reads the tree as it is now.
+    pub fn new(tree: &TreeKey) -> TreePages {
+        let request = RangeRequest {
             key: tree.directory(),
             range_end: tree.end(),
-            revision,
-            limit: FIRST_PAGE_KEYS,
+            limit: PAGE_KEYS,
+            keys_only: true,
             ..Default::default()
-        })
+        };
+        TreePages { request, remaining: None }
+    }
+
+    /// Reads the tree as it was at a revision, when it had `count` keys.
+    pub fn at(tree: &TreeKey, revision: i64, count: i64) -> TreePages {
+        TreePages { request: RangeRequest { revision, ..TreePages::new(tree).request }, remaining: Some(count) }
     }
 
     pub async fn next(&mut self, attempt: EndpointAttempt<'_>) -> Result<Page> {
-        let request = &mut self.0;
-        let response: RangeResponse = loop {
-            match attempt.send_auxiliary(method::RANGE, request).await {
+        let page = loop {
+            match self.read(attempt).await {
                 // It is over the client's limit.
-                Err(AttemptError::Failed(Failed::Final(_))) if request.limit > 1 => {
-                    request.limit = (request.limit / 8).max(1)
+                Err(AttemptError::Failed(Failed::Final(_))) if self.request.limit > 1 => {
+                    self.request.limit = (self.request.limit / 8).max(1)
                 }
                 result => break result?,
             }
         };
-        let page_bytes = PAGE_BYTES.min(attempt.api.config().max_body / 2);
-        let header = response.header.unwrap_or_default();
-        let keys = response.kvs;
-        let bytes: usize = keys.iter().map(|kv| kv.key.len() + kv.value.len()).sum();
-        if request.revision == 0 {
-            request.revision = header.revision;
+        if let Some(last) = page.keys.last() {
+            self.request.key = after(&last.key);
         }
-        if let Some(last) = keys.last() {
-            let fitting = page_bytes / (bytes / keys.len()).max(1);
-            request.limit = i64::try_from(fitting.clamp(1, PAGE_KEYS)).unwrap_or(1);
-            request.key = [&last.key[..], b"\0"].concat().into();
+        let length = i64::try_from(page.keys.len()).unwrap_or(i64::MAX);
+        self.remaining = self.remaining.map(|remaining| remaining.saturating_sub(length));
+        Ok(page)
+    }
+
+    async fn read(&mut self, attempt: EndpointAttempt<'_>) -> Result<Page> {
+        if self.remaining.is_some_and(|remaining| remaining <= self.request.limit) {
+            return self.read_with_leases(attempt, self.request.range_end.clone()).await;
+        }
+        let response: RangeResponse = attempt.send_auxiliary(method::RANGE, &self.request).await?;
+        let header = response.header.unwrap_or_default();
+        if self.request.revision == 0 {
+            self.request.revision = header.revision;
+        }
+        let mut keys = response.kvs;
+        // One lease shows that this server leaves none out.
+        if let Some(last) = keys.last()
+            && keys.iter().all(|key| key.lease == 0)
+        {
+            keys = self.read_with_leases(attempt, after(&last.key)).await?.keys;
         }
         let is_last = !response.more || keys.is_empty();
-        let is_full = keys.len() >= PAGE_KEYS || bytes >= page_bytes / 2;
-        Ok(Page { header, keys, is_last, is_full })
+        Ok(Page { header, keys, is_last })
     }
+
+    /// The revision of the read, which is known after the first page.
+    pub fn revision(&self) -> i64 {
+        self.request.revision
+    }
+
+    async fn read_with_leases(&self, attempt: EndpointAttempt<'_>, range_end: Bytes) -> Result<Page> {
+        let sort_target = SortTarget::Value.into();
+        let request = RangeRequest { range_end, limit: 0, sort_target, ..self.request.clone() };
+        let response: RangeResponse = attempt.send_auxiliary(method::RANGE, &request).await?;
+        let mut keys = response.kvs;
+        keys.sort_unstable_by(|left, right| left.key.cmp(&right.key));
+        Ok(Page { header: response.header.unwrap_or_default(), keys, is_last: true })
+    }
+}
+
+/// The first key that can follow this one.
+fn after(key: &[u8]) -> Bytes {
+    [key, b"\0"].concat().into()
 }

@@ -27,6 +27,8 @@ use crate::v3::Api;
 use crate::v3::wire::decode::index;
 use crate::v3::wire::messages::{KeyValue, ResponseHeader};
 
+pub const CHANGES: &str = "the changes of one moment";
+
 /// One change of a file or a directory.
 #[derive(Clone, Copy)]
 pub struct Change<'a> {
@@ -34,6 +36,8 @@ pub struct Change<'a> {
     kv: Stored<'a>,
     previous: Option<Stored<'a>>,
     is_removal: bool,
+    /// Whether it is a removal that its lease has to tell from an expiry.
+    may_be_expiry: bool,
 }
 
 /// A key-value in the buffer of its message.
@@ -50,7 +54,6 @@ struct Stored<'a> {
 /// - keys that are removed with their directory;
 /// - a file replaced by a directory or the reverse, which becomes the previous node.
 pub fn changes_in_revision<'a>(root: &str, events: &[Event<'a>]) -> Result<Vec<Change<'a>>> {
-    const CHANGES: &str = "the changes of one moment";
     let mut changed = memory::collect(events.iter().filter_map(|event| Change::new(root, event)), CHANGES)?;
     if changed.len() == 1 {
         changed.retain(|change| !change.is_move());
@@ -99,8 +102,26 @@ impl<'a> Change<'a> {
             return None;
         }
         let stored = |entry| Stored { entry, buffer: event.buffer };
-        let (kv, previous) = (stored(event.entry), event.previous.map(stored));
-        Some(Change { node_key: node_key(root, event.key())?, kv, previous, is_removal: event.is_delete })
+        Some(Change {
+            node_key: node_key(root, event.key())?,
+            kv: stored(event.entry),
+            previous: event.previous.map(stored),
+            is_removal: event.is_delete,
+            may_be_expiry: event.is_delete,
+        })
+    }
+
+    /// A key without a TTL of its own expires only with its directory, and is then no change of its own. So if the watch
+    /// includes that directory's marker, the key was deleted.
+    pub fn for_watch_of(self, tree_key: &TreeKey) -> Change<'a> {
+        let expiring = self.previous.and_then(|previous| lease::directory_of(self.flat(), previous.entry.lease));
+        let is_plain_key_inside =
+            expiring.is_some_and(|marker| marker != self.flat() && marker.starts_with(&tree_key.directory()));
+        Change { may_be_expiry: self.may_be_expiry && !is_plain_key_inside, ..self }
+    }
+
+    pub fn revision(&self) -> i64 {
+        self.kv.entry.mod_revision
     }
 
     /// Its key in v3.
@@ -149,7 +170,9 @@ impl<'a> Change<'a> {
     /// v3 events do not include a write's conditions, so the action of a new key is a setting.
     fn action(&self, nodes: &Nodes<'_>, new_keys_as_set: bool) -> &'static str {
         match (self.is_removal, self.previous) {
-            (true, Some(previous)) if nodes.lifetimes.has_expired(previous.entry.lease) => "expire",
+            (true, Some(previous)) if self.may_be_expiry && nodes.lifetimes.has_expired(previous.entry.lease) => {
+                "expire"
+            }
             (true, _) => "delete",
             (false, _) if self.is_update_of_ttl() => "update",
             (false, None) if self.kv.entry.version == 1 && (!new_keys_as_set || self.has_in_order_name()) => "create",
@@ -219,26 +242,11 @@ impl<'a> Stored<'a> {
 /// After this time the events are delivered with guesses, and an expiry as a delete.
 const TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Fetches the lifetimes of the keys that a watch of `tree_key` sees. An overwritten value shows its whole TTL, which
-/// the client may know already.
-pub async fn fetch_lifetimes(
-    api: &Api,
-    state: &State,
-    events: &[Event<'_>],
-    tree_key: &TreeKey,
-    recursive: bool,
-) -> Result<Lifetimes> {
-    let is_leased =
-        |event: &&Event<'_>| event.entry.lease != 0 || event.previous.is_some_and(|previous| previous.lease != 0);
-    let changes = || {
-        let all = events.iter().filter(is_leased).filter_map(|event| Change::new(&api.config().keys.root, event));
-        all.filter(|change| change.is_visible_to(tree_key, recursive))
-    };
-    let previous = |is_removal| {
-        changes().filter(move |change| change.is_removal == is_removal).filter_map(|change| change.previous)
-    };
+/// Fetches the lifetimes of the changed keys. An overwritten value shows its whole TTL, which the client may know already.
+pub async fn fetch_lifetimes(api: &Api, state: &State, changes: &[Change<'_>]) -> Result<Lifetimes> {
+    let overwritten = || changes.iter().filter(|change| !change.is_removal).filter_map(|change| change.previous);
     let known = &state.known_leases;
-    let put = || changes().filter(|change| change.kv.own_lease() != 0).map(|change| change.kv.entry);
+    let put = || changes.iter().filter(|change| change.kv.own_lease() != 0).map(|change| change.kv.entry);
     let unknown =
         || put().filter(|entry| known.fresh(entry.lease, entry.mod_revision).is_none()).map(|entry| entry.lease);
     let (turn, is_late) = match unknown().next() {
@@ -250,19 +258,20 @@ pub async fn fetch_lifetimes(
     let fresh = put().filter_map(|entry| Some((entry.lease, Some(known.fresh(entry.lease, entry.mod_revision)?))));
     let fresh = memory::collect(fresh, LEASES)?;
     // A refresh gives its key another lease without an event.
-    let never_seen = previous(false).map(Stored::own_lease).filter(|lease| known.last(*lease).is_none());
+    let never_seen = overwritten().map(Stored::own_lease).filter(|lease| *lease != 0 && known.last(*lease).is_none());
     // Removals come first, because their action depends on the answer.
-    let removed = previous(true).map(|stored| stored.entry.lease);
+    let removed = changes.iter().filter(|change| change.may_be_expiry).filter_map(|change| change.previous);
+    let removed = removed.map(|stored| stored.entry.lease);
     let asked = removed.chain(unknown().chain(never_seen).filter(|_| !is_late));
-    let revision = events.last().map_or(0, |event| event.entry.mod_revision);
+    let revision = changes.last().map_or(0, Change::revision);
     let query =
         LeaseQuery::new(asked.map(Question::about), known, ResponseHeader { revision, ..ResponseHeader::default() })?;
     if query.open_count() > 0 {
         drop(Box::pin(api.with_context(within(None, Some(TIMEOUT))).run(&query)).await);
     }
     drop(turn);
-    let others =
-        put().map(|entry| entry.lease).chain(previous(false).map(Stored::own_lease)).map(|lease| (lease, None));
+    let others = put().map(|entry| entry.lease).chain(overwritten().map(Stored::own_lease).filter(|lease| *lease != 0));
+    let others = others.map(|lease| (lease, None));
     Lifetimes::collect(known, query.into_answers())?.or(known, fresh.into_iter())?.or(known, others)
 }
 

@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use self::changes::changes_in_revision;
+use self::changes::{CHANGES, Change, changes_in_revision};
 use super::keys::nodes::Nodes;
 use super::keys::refused;
 use super::keys::refused::StoreError;
@@ -133,32 +133,45 @@ impl CompatWatch {
     async fn on_batch(&mut self, batch: Batch, delivered: &mut i64) -> Result<()> {
         // One list, because a revision may span several chunks.
         let events = memory::collect(batch.iter().filter(|event| event.entry.mod_revision > *delivered), EVENTS)?;
-        let lifetimes =
-            changes::fetch_lifetimes(&self.api, &self.state, &events, &self.tree_key, self.options.recursive).await?;
+        let changes = self.visible_changes(&events).map_err(|error| self.at_member(error))?;
+        let lifetimes = changes::fetch_lifetimes(&self.api, &self.state, &changes).await?;
         let nodes = Nodes { root: &self.api.config().keys.root, lifetimes: &lifetimes };
-        for events in events.chunk_by(|left, right| left.entry.mod_revision == right.entry.mod_revision) {
-            self.deliver(events, &nodes).await.map_err(|error| match &self.watch.details.created {
-                Some((endpoint, _)) => error.at(endpoint.url()),
-                None => error,
-            })?;
-            *delivered = events.first().map_or(*delivered, |event| event.entry.mod_revision);
-            self.pauses.reset();
+        for changes in changes.chunk_by(|left, right| left.revision() == right.revision()) {
+            self.deliver(changes, &nodes).await.map_err(|error| self.at_member(error))?;
+            *delivered = changes.first().map_or(*delivered, Change::revision);
         }
+        self.pauses.reset();
         Ok(())
     }
 
-    /// Delivers the events of one revision.
-    async fn deliver(&self, events: &[Event<'_>], nodes: &Nodes<'_>) -> Result<()> {
-        let mut changes = changes_in_revision(nodes.root, events)?;
-        changes.retain(|change| change.is_visible_to(&self.tree_key, self.options.recursive));
-        let (count, config) = (changes.len(), self.api.config());
+    fn visible_changes<'a>(&self, events: &[Event<'a>]) -> Result<Vec<Change<'a>>> {
+        let mut visible = Vec::new();
+        for events in events.chunk_by(|left, right| left.entry.mod_revision == right.entry.mod_revision) {
+            let mut changes = changes_in_revision(&self.api.config().keys.root, events)?;
+            changes.retain(|change| change.is_visible_to(&self.tree_key, self.options.recursive));
+            memory::reserve(&mut visible, changes.len(), CHANGES)?;
+            visible.extend(changes.into_iter().map(|change| change.for_watch_of(&self.tree_key)));
+        }
+        Ok(visible)
+    }
+
+    fn at_member(&self, error: Error) -> Error {
+        match &self.watch.details.created {
+            Some((endpoint, _)) => error.at(endpoint.url()),
+            None => error,
+        }
+    }
+
+    /// Delivers the changes of one revision.
+    async fn deliver(&self, changes: &[Change<'_>], nodes: &Nodes<'_>) -> Result<()> {
+        let config = self.api.config();
         for (number, change) in (1..).zip(changes) {
             if change.size() > config.max_body {
                 let text = format!("an event of {} is {}", self.tree_key.key(), over_limit_message(config.max_body));
                 return Err(Error::new(Status::TooLarge, text));
             }
             let event = change.event(nodes, self.watch.details.cluster_id, config.keys.new_keys_as_set)?;
-            deliver(&self.events, event.with_more_follow(number < count)).await;
+            deliver(&self.events, event.with_more_follow(number < changes.len())).await;
         }
         Ok(())
     }
@@ -210,7 +223,7 @@ impl CompatWatch {
         let key = self.key.clone();
         let text = format!("watch of {key}: reading the whole state, because of: {}", why.message());
         self.api.config().log.write(Level::Info, &text);
-        let options = GetOptions { recursive: self.options.recursive, sort: true, quorum: Some(true) };
+        let options = GetOptions { recursive: self.options.recursive, sort: true, quorum: Some(true), no_ttls: false };
         let api = self.api.with_caller(self.api.caller.bounded());
         let get = Arc::new(OwnedOperation::Get { key, options });
         let state = match keys::read_state(&api, &self.state, get).await.and_then(|value| value.into_response()) {

@@ -134,9 +134,6 @@ fn root_cause(error: &(dyn StdError + 'static)) -> String {
     causes(error).last().unwrap_or(error).to_string()
 }
 
-/// etcd sniffs the protocol in the first 4096 bytes of a plain connection and resets it when the request line is longer.
-const SNIFFED_BYTES: usize = 4096;
-
 fn not_http(target: &Target, cause: &str) -> Error {
     let origin = target.origin.to_string();
     let text = format!("{origin} does not answer in HTTP: {cause}; is it an etcd client port?");
@@ -145,10 +142,7 @@ fn not_http(target: &Target, cause: &str) -> Error {
 
 fn connection_broke(target: &Target, cause: &str, phase: &str) -> Error {
     let origin = target.origin.to_string();
-    let mut reason = format!("the connection broke {phase}: {cause}");
-    if target.path_and_query.len() > SNIFFED_BYTES - 16 && !target.origin.scheme.is_encrypted() {
-        reason.push_str("; etcd resets plain connections whose first request line is longer than 4096 bytes");
-    }
+    let reason = format!("the connection broke {phase}: {cause}");
     Error::new(Status::Io, format!("{origin}: {reason}")).at(&origin).with_reason(&reason)
 }
 

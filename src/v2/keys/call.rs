@@ -47,7 +47,7 @@ async fn read_and_write(caller: &Caller, refusal: &ReadRefusal, write: &Request)
     let steps = Steps::begin(caller.clone());
     let caller = &steps.caller;
     let options = GetOptions { quorum: Some(true), ..GetOptions::default() };
-    let read = keys_request(&caller.config().keys, &Operation::Get { key: ABSENT_KEY, options: &options }, None)?;
+    let read = keys_request(&caller.config().keys, &Operation::Get { key: ABSENT_KEY, options: &options })?;
     let read = Request { is_uncached: true, ..read };
     // The endpoint that answers is pinned, so the write begins there.
     let answered = run_at(caller, caller.all_endpoints(), &read).await?;

@@ -8,7 +8,6 @@ use http::Method;
 use super::parser::MAX_DEPTH;
 use crate::cluster::Cluster;
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::selection::Endpoints;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::percent;
 use crate::common::status::Status;
@@ -22,35 +21,24 @@ use crate::v2::not_served::major_and_minor;
 
 const FORM: &str = "application/x-www-form-urlencoded";
 
-/// `max_target_len` is the longest request target that etcd accepts without TLS. It resets the connection on longer
-/// ones.
-pub fn keys_request(
-    settings: &KeysSettings,
-    operation: &Operation<'_>,
-    max_target_len: Option<usize>,
-) -> Result<Request> {
-    let (prefix, effect) = (settings.prefix.as_str(), operation.effect(settings));
+/// etcd looks for the protocol in so many bytes of a connection without TLS, and resets it if the request line is longer.
+const SNIFFED_BYTES: usize = 4096;
+
+pub fn keys_request(settings: &KeysSettings, operation: &Operation<'_>) -> Result<Request> {
+    let prefix = settings.prefix.as_str();
+    let effect = operation.effect(settings);
     match *operation {
         Operation::Get { key, options } => get(settings, key, options, effect),
         Operation::Set { key, value, options } => set(prefix, key, value, options, effect),
         Operation::CreateInOrder { dir, value, options } => create_in_order(prefix, dir, value, options, effect),
-        Operation::Delete { key, options } => delete(prefix, key, options, effect, max_target_len),
+        Operation::Delete { key, options } => delete(prefix, key, options, effect),
     }
 }
 
 fn get(settings: &KeysSettings, key: &str, options: &GetOptions, effect: Effect) -> Result<Request> {
     let quorum = options.quorum.unwrap_or(settings.quorum_reads);
     // Go always sends all three.
-    let query = match (quorum, options.recursive, options.sort) {
-        (false, false, false) => "quorum=false&recursive=false&sorted=false",
-        (false, false, true) => "quorum=false&recursive=false&sorted=true",
-        (false, true, false) => "quorum=false&recursive=true&sorted=false",
-        (false, true, true) => "quorum=false&recursive=true&sorted=true",
-        (true, false, false) => "quorum=true&recursive=false&sorted=false",
-        (true, false, true) => "quorum=true&recursive=false&sorted=true",
-        (true, true, false) => "quorum=true&recursive=true&sorted=false",
-        (true, true, true) => "quorum=true&recursive=true&sorted=true",
-    };
+    let query = format!("quorum={quorum}&recursive={}&sorted={}", options.recursive, options.sort);
     let path = key_path::encoded("key", &settings.prefix, key)?;
     Ok(Request { query: query.into(), effect, ..Request::get(path) })
 }
@@ -136,18 +124,14 @@ fn query(pairs: &[(&'static str, Option<&str>)]) -> Result<Cow<'static, str>> {
     }
 }
 
-fn delete(
-    prefix: &str,
-    key: &str,
-    options: &DeleteOptions,
-    effect: Effect,
-    max_target_len: Option<usize>,
-) -> Result<Request> {
+/// etcd ignores the body of a DELETE: a prevValue sent there would make the deletion unconditional.
+fn delete(prefix: &str, key: &str, options: &DeleteOptions, effect: Effect) -> Result<Request> {
     let path = key_path::encoded("key", prefix, key)?;
     let prev_value = prev_value_text(options.prev_value.as_ref())?;
-    if let Some(value) = prev_value {
-        // This limit applies to every endpoint, and is checked before the value is encoded.
-        check_target_len(Some(key_path::MAX_PATH_BYTES), path.len() + percent::query_length(value))?;
+    // This limit applies to every endpoint, and is checked before the value is encoded.
+    let length = path.len() + prev_value.map_or(0, percent::query_length);
+    if length > key_path::MAX_PATH_BYTES {
+        return Err(prev_value_too_long(length, &key_path::MAX_PATH_BYTES.to_string()));
     }
     let query = query(&[
         ("dir", flag(options.dir)),
@@ -155,41 +139,47 @@ fn delete(
         ("prevValue", prev_value),
         ("recursive", flag(options.recursive)),
     ])?;
-    if options.prev_value.is_some() {
-        check_target_len(max_target_len, path.len() + query.len() + 1)?;
-    }
     Ok(Request { method: Method::DELETE, query, content_type: Some(FORM), effect, ..Request::get(path) })
 }
 
-/// etcd ignores the body of a DELETE: a prevValue sent there would make the deletion unconditional.
-fn check_target_len(max_target_len: Option<usize>, length: usize) -> Result<()> {
-    match max_target_len {
-        Some(max) if length > max => Err(Error::invalid_argument(
-            "prev_value",
-            format_args!(
-                "too long for a delete: with the key it makes a request line of {length} bytes and etcd takes {max}{}; \
-                 compare with prev_index instead",
-                if max < key_path::MAX_PATH_BYTES { " over plain HTTP" } else { "" }
-            ),
-        )),
-        _ => Ok(()),
-    }
+fn prev_value_too_long(length: usize, limit: &str) -> Error {
+    let why = format!(
+        "too long for a delete: with the key it makes a request line of {length} bytes and etcd takes {limit}; \
+         compare with prev_index instead"
+    );
+    Error::invalid_argument("prev_value", why)
 }
 
 /// The request for an operation, in a form that every endpoint of the cluster accepts.
 pub fn for_cluster(cluster: &Cluster, operation: &Operation<'_>) -> Result<Request> {
-    // Only a delete carries a value in its target.
-    let is_delete = matches!(operation, Operation::Delete { .. });
-    let max_target_len = if is_delete { max_target_len(&cluster.ring.current()) } else { None };
-    keys_request(&cluster.config.keys, operation, max_target_len)
+    let request = keys_request(&cluster.config.keys, operation)?;
+    let Some(length) = overlong_line(cluster, &request) else { return Ok(request) };
+    Err(match operation {
+        Operation::Delete { options, .. } if options.prev_value.is_some() => {
+            prev_value_too_long(length, &format!("{SNIFFED_BYTES} over plain HTTP"))
+        }
+        Operation::CreateInOrder { .. } => key_too_long("dir", length),
+        _ => key_too_long("key", length),
+    })
 }
 
-/// Without TLS, `DELETE TARGET HTTP/1.1\r\n` must fit into the 4096 bytes in which etcd sniffs the protocol.
-fn max_target_len(endpoints: &Endpoints) -> Option<usize> {
-    const MAX_TARGET_LEN: usize = 4096 - "DELETE ".len() - " HTTP/1.1\r\n".len();
+/// The length of the request line, if that is too long for an endpoint without TLS. etcd would take it on a connection
+/// that has been used before, but any call can get a new one.
+pub fn overlong_line(cluster: &Cluster, request: &Request) -> Option<usize> {
+    let query_length = if request.query.is_empty() { 0 } else { 1 + request.query.len() };
+    let length = request.method.as_str().len() + request.path.len() + query_length + "  HTTP/1.1\r\n".len();
+    let endpoints = cluster.ring.current();
     let plain = endpoints.list().iter().filter(|endpoint| !endpoint.origin().scheme.is_encrypted());
-    let paths = plain.map(|endpoint| endpoint.path_and_query("", "").trim_end_matches('/').len());
-    paths.max().map(|longest_path| MAX_TARGET_LEN.saturating_sub(longest_path))
+    let added = plain.map(|endpoint| endpoint.added_bytes()).max()?;
+    Some(length + added).filter(|length| *length > SNIFFED_BYTES)
+}
+
+pub fn key_too_long(argument: &str, length: usize) -> Error {
+    let why = format!(
+        "too long for the v2 API: URL-encoded it makes a request line of {length} bytes and etcd takes {SNIFFED_BYTES} \
+         over plain HTTP; use a shorter key, or TLS"
+    );
+    Error::invalid_argument(argument, why)
 }
 
 /// The first version that supports refreshes.
@@ -236,7 +226,7 @@ mod tests {
     use crate::types::keys::{KeysSettings, Operation, SetOptions, Ttl};
 
     fn wire(operation: Operation<'_>) -> (String, String) {
-        let request = keys_request(&KeysSettings::default(), &operation, Some(4078)).expect("a request");
+        let request = keys_request(&KeysSettings::default(), &operation).expect("a request");
         let question_mark = if request.query.is_empty() { "" } else { "?" };
         let line = format!("{} {}{question_mark}{}", request.method, request.path, request.query);
         (line, String::from_utf8(request.body.to_vec()).expect("UTF-8"))
@@ -250,7 +240,7 @@ mod tests {
     fn a_get_always_sends_its_three_flags() {
         for flags in 0..8 {
             let [quorum, recursive, sort] = [1, 2, 4].map(|flag| flags & flag != 0);
-            let options = GetOptions { recursive, sort, quorum: Some(quorum) };
+            let options = GetOptions { recursive, sort, quorum: Some(quorum), no_ttls: false };
             let line = wire(Operation::Get { key: "/foo", options: &options }).0;
             assert_eq!(line, format!("GET /v2/keys/foo?quorum={quorum}&recursive={recursive}&sorted={sort}"));
         }
@@ -315,7 +305,7 @@ mod tests {
     fn a_key_is_written_where_a_listing_shows_it_and_deleted_wherever_it_is() {
         let (set, create) = (SetOptions::default(), CreateInOrderOptions::default());
         let (fine, deep) = ("/a".repeat(MAX_DEPTH - 1), "/a".repeat(MAX_DEPTH));
-        let request = |operation: Operation<'_>| keys_request(&KeysSettings::default(), &operation, None);
+        let request = |operation: Operation<'_>| keys_request(&KeysSettings::default(), &operation);
         assert!(request(Operation::Set { key: &fine, value: b"", options: &set }).is_ok());
         let error = request(Operation::Set { key: &deep, value: b"", options: &set }).expect_err("too deep");
         assert!(error.message().starts_with("key: has 4096 levels"), "{error}");
@@ -326,17 +316,18 @@ mod tests {
 
     #[test]
     fn a_delete_whose_comparison_does_not_fit_is_refused_and_never_made_unconditional() {
-        let options = DeleteOptions { prev_value: Some(vec![b'x'; 5000]), ..DeleteOptions::default() };
-        let operation = Operation::Delete { key: "/foo", options: &options };
-        assert!(keys_request(&KeysSettings::default(), &operation, Some(4078)).is_err());
-        assert!(keys_request(&KeysSettings::default(), &operation, None).is_ok());
+        for (length, fits) in [(5000, true), (60_000, false)] {
+            let options = DeleteOptions { prev_value: Some(vec![b'x'; length]), ..DeleteOptions::default() };
+            let operation = Operation::Delete { key: "/foo", options: &options };
+            assert_eq!(keys_request(&KeysSettings::default(), &operation).is_ok(), fits);
+        }
     }
 
     #[test]
     fn a_refresh_is_told_from_every_other_set() {
         let is_refresh = |value: &str, options: SetOptions| {
             let operation = Operation::Set { key: "/k", value: value.as_bytes(), options: &options };
-            is_refresh(&keys_request(&KeysSettings::default(), &operation, None).expect("a request"))
+            is_refresh(&keys_request(&KeysSettings::default(), &operation).expect("a request"))
         };
         let prev_value = || Some(b"refresh=true".to_vec());
         let refresh = SetOptions { refresh: true, ttl: Ttl::from_ms(1000).ok(), ..SetOptions::default() };

@@ -426,9 +426,9 @@ impl HttpWatch {
             Level::Info,
             &format!("watch of {}: reading the whole state, because of: {}", self.key, cause.message()),
         );
-        let options = GetOptions { recursive: self.options.recursive, sort: true, quorum: Some(true) };
+        let options = GetOptions { recursive: self.options.recursive, sort: true, quorum: Some(true), no_ttls: false };
         let operation = Operation::Get { key: &self.key, options: &options };
-        let request = keys::request::keys_request(&self.caller.config().keys, &operation, None)?;
+        let request = keys::request::keys_request(&self.caller.config().keys, &operation)?;
         let answered = call::run(&self.caller.bounded(), request).await?;
         let state = match keys::response::decode(&answered.response, &answered.endpoint, Effect::Read) {
             Ok(state) => state.into_resync(),

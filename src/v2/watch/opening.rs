@@ -9,6 +9,7 @@ use std::time::Duration;
 use super::position::Position;
 use super::schedule::CheckSchedule;
 use super::silence::{Missed, SilenceMonitor};
+use crate::cluster::Cluster;
 use crate::cluster::attempt::{Attempt, Failed};
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::member_check::Check;
@@ -26,6 +27,7 @@ use crate::rt::clock;
 use crate::rt::future::{First, first};
 use crate::types::key_path;
 use crate::v2::attempt::HttpAttempt;
+use crate::v2::keys::request::{key_too_long, overlong_line};
 
 /// How long to wait for the head of a stream, which etcd sends as soon as it has the request.
 const HEAD_WAIT: Duration = Duration::from_millis(500);
@@ -123,6 +125,11 @@ pub struct WatchedKey {
 impl WatchedKey {
     pub fn new(prefix: &str, key: &str, recursive: bool) -> Result<WatchedKey> {
         Ok(WatchedKey { path: key_path::encoded("key", prefix, key)?.into(), recursive })
+    }
+
+    /// Fails if the key is too long for an endpoint at any index.
+    pub fn require_sendable(&self, cluster: &Cluster) -> Result<()> {
+        overlong_line(cluster, &self.request(u64::MAX, true)).map_or(Ok(()), |length| Err(key_too_long("key", length)))
     }
 
     /// Requests events from `wait_index` on; 0 means from now on.

@@ -258,7 +258,7 @@ impl KvRequest {
         let Action::Put(PutOptions { ttl_seconds: Some(ttl_seconds), .. }) = *action else {
             return Ok(Some(Expected { kind, new_lease: None }));
         };
-        let lease = NewLease::new(ttl_seconds)?;
+        let lease = NewLease::for_put(&range.key, ttl_seconds)?;
         memory::reserve(&mut self.leases, 1, "a transaction")?;
         self.leases.push(lease);
         Ok(Some(Expected { kind, new_lease: Some(lease.id) }))

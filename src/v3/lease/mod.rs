@@ -6,11 +6,12 @@
 //! Start reading at `keeper.rs`, which decides when a renewal is sent and to which member. `stream.rs` has the renewals
 //! of one connection. `proof.rs` says when a renewal counts, and `confirmer.rs` asks for that. `registry.rs` has what
 //! the keeper shares with the sessions, and `call.rs` has the single calls. `auxiliary.rs` has the requests for the
-//! leases behind TTLs.
+//! leases behind TTLs, and `emptied.rs` revokes those that have lost their key.
 
 pub mod auxiliary;
 mod call;
 mod confirmer;
+pub mod emptied;
 mod keeper;
 pub mod open_revokes;
 mod proof;

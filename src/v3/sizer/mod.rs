@@ -58,6 +58,12 @@ const MIN_STREAM_BYTES: u64 = 32 << 20;
 const ASSUMED_READ_RATE: u64 = 128 << 10;
 const ASSUMED_WRITE_RATE: u64 = 32 << 10;
 
+/// About what arrives in the time of one more request between two data centres.
+const BYTES_PER_ROUND_TRIP: u64 = 2 << 20;
+
+/// etcd reads about so many keys in the time that it needs for any request.
+const SHORT_PART_KEYS: u64 = 100;
+
 /// How long etcd should work on a part, beyond its time for one key. It applies nothing else meanwhile.
 const MAX_WORK: Duration = Duration::from_millis(100);
 
@@ -76,6 +82,8 @@ pub struct Sizer {
     growth: u64,
     /// Of the parts that `record_work` has seen.
     quickest: Duration,
+    /// How many parts `record_skip` has kept short.
+    short_parts: u64,
 }
 
 /// `max_response` is the client's limit for one response.
@@ -91,6 +99,7 @@ impl Sizer {
             ceiling: first_keys,
             growth: GROWTH,
             quickest: Duration::MAX,
+            short_parts: 0,
         }
     }
 
@@ -185,13 +194,18 @@ impl Sizer {
         }
     }
 
-    /// Records that the caller has dropped all but this much of the last response. It will probably do so again.
-    pub fn record_use(&mut self, keys: u64, bytes: usize) {
-        /// etcd reads about so many keys in the time that one more request takes.
-        const MIN_KEYS: u64 = 100;
-        let worthwhile_bytes = bytes.saturating_mul(8).max(MAX_LIST_BYTES) as u64;
-        let worthwhile = keys.saturating_mul(8).max(MIN_KEYS).min(worthwhile_bytes / self.bytes_per_key.max(1));
-        self.ceiling = self.ceiling.min(worthwhile);
+    /// Records that the last response had `keys` keys in `groups` groups, such as subdirectories, and that the caller
+    /// wants one key of each and skips the rest of the last. `all_keys` is the size of the whole range.
+    ///
+    /// A short part for each group saves bytes, but costs a round trip. So parts stay short only while the groups look
+    /// large, and until those round trips have cost as much as the whole range would.
+    pub fn record_skip(&mut self, groups: u64, keys: u64, all_keys: u64) {
+        let bytes_of = |keys: u64| keys.saturating_mul(self.bytes_per_key);
+        let has_large_groups = groups <= 1 || bytes_of(keys) / groups > BYTES_PER_ROUND_TRIP;
+        if has_large_groups && self.short_parts < bytes_of(all_keys) / BYTES_PER_ROUND_TRIP {
+            self.short_parts += 1;
+            self.ceiling = SHORT_PART_KEYS.min(MAX_LIST_BYTES as u64 / self.bytes_per_key.max(1));
+        }
     }
 
     /// Records the time of a part whose cost for etcd does not follow from its bytes. On a long link, that work shows only

@@ -28,7 +28,8 @@ fn the_json_of_a_response_is_what_etcd_sends_with_what_its_headers_say() {
     client.set_with(None, "/d/empty", "", &Set { dir: true, ..Set::default() }).expect("set");
     client.create_in_order("/d/queue", "y", Some(600_000)).expect("created");
     for key in ["/d/sub-2/2", "/d/sub-3/3", "/d/expiring", "/d/empty", "/d/sub-0", "/d"] {
-        let got = client.get_with(None, key, &Get { recursive: true, sort: true, quorum: false }).expect(key);
+        let got =
+            client.get_with(None, key, &Get { recursive: true, sort: true, quorum: false, no_ttls: false }).expect(key);
         let answer = oracle.get(&format!("/v2/keys{key}?recursive=true&sorted=true"));
         assert_eq!(parsed(&got.json), expected(&answer), "{key}");
     }

@@ -143,6 +143,7 @@ const SILENT: &[Parameter] = &[
     ("options", "get options", false, |_, p, _| unsafe { etcd_get_options_set_recursive(p.cast(), 1) }),
     ("options", "get options", false, |_, p, _| unsafe { etcd_get_options_set_sort(p.cast(), 1) }),
     ("options", "get options", false, |_, p, _| unsafe { etcd_get_options_set_quorum(p.cast(), 1) }),
+    ("options", "get options", false, |_, p, _| unsafe { etcd_get_options_set_no_ttls(p.cast(), 1) }),
     ("options", "set options", false, |_, p, _| unsafe { etcd_set_options_set_prev_value(p.cast(), V, 1) }),
     ("options", "set options", false, |_, p, _| unsafe { etcd_set_options_set_prev_index(p.cast(), 1) }),
     ("options", "set options", false, |_, p, _| unsafe { etcd_set_options_set_prev_exist(p.cast(), ETCD_PREV_EXIST) }),

@@ -102,7 +102,7 @@ impl Operation {
     pub(crate) fn run(&self, client: &Client) -> Answer {
         match self {
             Operation::Get { key, recursive, sort, quorum } => {
-                let options = Get { recursive: *recursive, sort: *sort, quorum: *quorum };
+                let options = Get { recursive: *recursive, sort: *sort, quorum: *quorum, no_ttls: false };
                 client.get_with(None, key, &options).into()
             }
             Operation::Set { key, value, options } => client.set_with(None, key, value, &options.ours()).into(),

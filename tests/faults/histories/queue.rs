@@ -26,7 +26,7 @@ pub(crate) fn create(client: &Client, dir: &str, thread: usize, clock: Clock, st
 }
 
 pub(crate) fn entries(client: &Client, dir: &str) -> Vec<Entry> {
-    let everything = Get { recursive: true, sort: true, quorum: true };
+    let everything = Get { recursive: true, sort: true, quorum: true, no_ttls: false };
     let directory = client.get_with(None, dir, &everything).expect("the cluster is healthy").node.expect("a node");
     directory.children.into_iter().map(|node| Entry { key: node.key, value: node.value }).collect()
 }

@@ -203,7 +203,7 @@ impl<'a> Plan<'a> {
 
     /// Of the state that the test reads, no more than the index is of interest.
     fn index_of_state(&self, client: &Client) -> u64 {
-        let everything = Get { recursive: self.target.recursive, sort: false, quorum: true };
+        let everything = Get { recursive: self.target.recursive, sort: false, quorum: true, no_ttls: false };
         let started = Instant::now();
         loop {
             match client.get_with(None, &self.target.key, &everything) {

@@ -300,7 +300,7 @@ fn pants(value: &str, created_index: u64, modified_index: u64) -> Node {
 
 #[test]
 fn http_keys_api_get_action() {
-    let full = Get { sort: true, recursive: true, quorum: true };
+    let full = Get { sort: true, recursive: true, quorum: true, no_ttls: false };
     let bare = sent(|client| client.get("/foo"));
     let empty = sent(|client| client.get_with(None, "/foo", &Get::default()));
     for request in [&bare, &empty] {

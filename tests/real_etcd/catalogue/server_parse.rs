@@ -93,7 +93,7 @@ fn good_parse_request() {
     for query in ["recursive=true", "sorted=true", "quorum=true"] {
         assert_eq!(with(query).action, "set", "{query}");
     }
-    let all = Get { recursive: true, sort: true, quorum: true };
+    let all = Get { recursive: true, sort: true, quorum: true, no_ttls: false };
     assert_eq!(node(&space.client.get_with(None, &key, &all).expect("got")).value, "some value");
     // wait
     let wait = format!("wait=true&waitIndex={}", node(&first).modified_index);

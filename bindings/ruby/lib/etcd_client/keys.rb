@@ -4,7 +4,8 @@ module EtcdClient
     include Part
 
     # Reads a key or lists a directory. It sees every acknowledged write. Options: recursive:, sort:; quorum: overrides the
-    # client's quorum_reads:, and with false one member answers from its own copy, which can be old.
+    # client's quorum_reads:, and with false one member answers from its own copy, which can be old. no_ttls: saves, over v3,
+    # a request for each key with a TTL, which is then left out.
     def get_async(key, **options) = call_get(:start, key, **options)
 
     # Sets a key to a value, or makes a directory (directory:). Conditions: prev_value:, prev_index:, prev_exist:. ttl: in seconds,

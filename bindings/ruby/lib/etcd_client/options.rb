@@ -8,10 +8,11 @@ module EtcdClient
     }.freeze
 
     class << self
-      def get(recursive: false, sort: false, quorum: nil, &block)
+      def get(recursive: false, sort: false, quorum: nil, no_ttls: false, &block)
         with(:etcd_get_options_new, :etcd_get_options_free, block) do |set|
           set.call(:etcd_get_options_set_recursive, Arguments.flag("recursive", recursive))
           set.call(:etcd_get_options_set_sort, Arguments.flag("sort", sort))
+          set.call(:etcd_get_options_set_no_ttls, Arguments.flag("no_ttls", no_ttls))
           set.call(:etcd_get_options_set_quorum, Arguments.flag("quorum", quorum)) unless Arguments.unset?(quorum)
         end
       end

@@ -7,6 +7,7 @@ pub struct Get {
     pub sort: bool,
     /// False leaves it to the client.
     pub quorum: bool,
+    pub no_ttls: bool,
 }
 
 /// Options of a set.
@@ -39,6 +40,7 @@ impl Get {
             let options = etcd_get_options_new();
             assert_eq!(etcd_get_options_set_recursive(options, self.recursive.into()), 0);
             assert_eq!(etcd_get_options_set_sort(options, self.sort.into()), 0);
+            assert_eq!(etcd_get_options_set_no_ttls(options, self.no_ttls.into()), 0);
             if self.quorum {
                 assert_eq!(etcd_get_options_set_quorum(options, 1), 0);
             }

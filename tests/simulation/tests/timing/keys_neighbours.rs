@@ -8,7 +8,7 @@ use etcd_test_harness::{Client, Delete, Set, Watch};
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::machine::{self, Process};
 use etcd_test_simulation::network::{self, Condition};
-use etcd_test_simulation::world::{World, sleep};
+use etcd_test_simulation::world::{Setup, World, simulate, sleep};
 
 use crate::fixture::*;
 
@@ -49,20 +49,50 @@ fn append(client: &Client) {
 }
 
 #[test]
-fn a_distant_producer_appends_to_a_busy_queue_in_two_round_trips() {
+fn a_distant_producer_appends_to_a_busy_queue_in_a_few_tries() {
     on_cluster(|world| {
         let client = client_of(world, &[0]);
         append(&client);
         beside_busy_neighbour(world, append, || {
             for _ in 0..20 {
                 let (response, took) = timed(|| client.create_in_order("/jobs", "far", None).expect("an append"));
-                assert_eq!(took, ms(60));
+                assert!(took <= ms(7 * 30 + 2 * 120), "four tries, three reads and two pauses: {took:?}");
                 let node = response.node.expect("a node");
                 assert_eq!(client.get(&node.key).expect("the name that etcd chose").node, Some(node));
             }
         });
         let entries = client.get("/jobs").expect("a listing").node.expect("a node").children;
         assert!(entries.is_sorted_by_key(|entry| entry.created_index));
+    });
+}
+
+#[test]
+fn a_producer_that_is_short_of_time_does_not_pause() {
+    on_cluster(|world| {
+        let client = client_with(world, &[0], |config| config.request_timeout_ms(500));
+        append(&client);
+        beside_busy_neighbour(world, append, || assert_eq!(timed(|| append(&client)).1, ms(60)));
+    });
+}
+
+#[test]
+fn producers_beside_each_other_send_each_job_only_a_few_times() {
+    simulate(Setup { latency_us: 200, ..Setup::default() }, |world| {
+        let start_producer = |number| {
+            let config = world.config_for(&world.endpoints[..1]);
+            World::start_process(number).spawn_thread(move || {
+                let client = config.build();
+                for _ in 0..50 {
+                    client.create_in_order("/jobs", &"x".repeat(4000), None).expect("an append");
+                }
+            })
+        };
+        let producers: Vec<_> = (1..=8).map(start_producer).collect();
+        for producer in producers {
+            producer.join();
+        }
+        let sent: usize = world.etcd.requests().iter().map(|request| request.message.len()).sum();
+        assert!(sent < 6 * 8 * 50 * 4000, "{sent} bytes");
     });
 }
 
@@ -236,7 +266,7 @@ fn the_leases_of_finished_work_are_revoked_when_watchers_have_had_their_time() {
                     consumer.delete(&job.key).expect("a delete");
                 }
             }
-            for (pause, expected) in [(ms(59_000), 1100), (ms(1000), 1024)] {
+            for (pause, expected) in [(ms(59_000), if is_recursive { 1024 } else { 1100 }), (ms(1000), 1024)] {
                 sleep(pause);
                 for _ in 0..5 {
                     consumer.set("/k", "later").expect("a set");
@@ -244,8 +274,8 @@ fn the_leases_of_finished_work_are_revoked_when_watchers_have_had_their_time() {
                 }
                 assert_eq!(leases(&consumer).len(), expected);
             }
-            let last = jobs.last().expect("a job");
-            let late = consumer.watch(&last.key, &Watch { after_index: last.modified_index, ..Watch::default() });
+            let kept = &jobs[1000];
+            let late = consumer.watch(&kept.key, &Watch { after_index: kept.modified_index, ..Watch::default() });
             assert_eq!(late.expect("a watcher").next_within(1000).expect("an event").action, "delete");
         });
     }

@@ -1,0 +1,78 @@
+//! What listing, moving and deleting a tree of the keys API costs etcd, as it counts that itself.
+
+use etcd_test_harness::capi::keys::options::ETCD_PREV_EXIST;
+use etcd_test_harness::{Client, Delete, Get, KvPut, Set};
+use etcd_test_support::EtcdServer;
+
+use crate::kv::store::{config, v3_only};
+
+fn start() -> (EtcdServer, Client) {
+    let server = v3_only().plain().version("3.7").start();
+    let client = config(&server).request_timeout_ms(60_000).build();
+    (server, client)
+}
+
+fn fill(client: &Client, keys: &[String], value_length: usize) {
+    client.kv().put_many(keys, &vec![vec![b'v'; value_length]; keys.len()], &KvPut::default()).expect("all puts");
+}
+
+/// Returns the ranges that etcd has read, and the bytes that it has sent.
+fn cost(server: &EtcdServer, act: impl FnOnce()) -> [u64; 2] {
+    let count = || ["etcd_mvcc_range_total", "etcd_network_client_grpc_sent_bytes_total"].map(|it| server.metric(it));
+    let before = count();
+    act();
+    let after = count();
+    [after[0] - before[0], after[1] - before[1]]
+}
+
+/// Returns the costs of the children and of the whole tree.
+fn list(subdirectories: usize, keys_in_each: usize) -> [[u64; 2]; 2] {
+    let (server, client) = start();
+    let name = |number| format!("/d/{:04}/{:05}", number / keys_in_each, number % keys_in_each);
+    fill(&client, &(0..subdirectories * keys_in_each).map(name).collect::<Vec<_>>(), 100);
+    [false, true].map(|recursive| {
+        cost(&server, || {
+            let response = client.get_with(None, "/d/", &Get { recursive, ..Get::default() }).expect("a listing");
+            assert_eq!(response.node.expect("a node").children.len(), subdirectories);
+        })
+    })
+}
+
+#[test]
+fn many_small_subdirectories_take_no_more_requests_than_the_whole_tree() {
+    let [[children, _], [tree, _]] = list(300, 100);
+    assert!(children <= tree, "{children} ranges against {tree}");
+}
+
+#[test]
+fn most_of_a_few_large_subdirectories_is_skipped() {
+    let [[_, children], [_, tree]] = list(3, 15_000);
+    assert!(children * 10 < tree, "{children} bytes against {tree}");
+}
+
+#[test]
+fn giving_a_tree_a_ttl_and_deleting_it_fetch_no_values_and_find_every_lease() {
+    let (server, client) = start();
+    let for_an_hour = Set { ttl_ms: Some(3_600_000), ..Set::default() };
+    client.set_with(None, "/d", "", &Set { dir: true, ..Set::default() }).expect("a directory");
+    fill(&client, &(0..900).map(|number| format!("/d/a{number}")).collect::<Vec<_>>(), 5000);
+    // Their values sort before the others, and against the order of their keys.
+    let keys: Vec<_> = (0..1100).map(|number| format!("/d/b{number:04}")).collect();
+    std::thread::scope(|scope| {
+        for part in keys.chunks(50) {
+            scope.spawn(|| {
+                for (key, number) in part.iter().zip((0..50).rev()) {
+                    client.set_with(None, key, &format!("{number:05000}"), &for_an_hour).expect("a set");
+                }
+            });
+        }
+    });
+    let update = Set { dir: true, prev_exist: ETCD_PREV_EXIST, ..for_an_hour };
+    let [_, moved] = cost(&server, || drop(client.set_with(None, "/d", "", &update).expect("an update")));
+    assert_ne!(client.kv().get("/d/a0").expect("a get").kv().lease, 0);
+    let recursive = Delete { recursive: true, ..Delete::default() };
+    let [_, deleted] = cost(&server, || drop(client.delete_with(None, "/d", &recursive).expect("a delete")));
+    assert!(moved.max(deleted) < 500_000, "{moved} and {deleted} bytes for values of 10 MB");
+    client.close(30_000).expect("closed");
+    assert_eq!(config(&server).build().lease_list(None).expect("the leases").len(), 1024 + 1);
+}
