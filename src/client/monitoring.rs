@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use super::dispatcher::Dispatcher;
 use super::sync::no_leader;
+use crate::cluster::call::Answered;
 use crate::cluster::caller::{Boxed, Destination};
 use crate::cluster::config::Protocol;
 use crate::cluster::endpoint::Endpoint;
@@ -48,6 +49,10 @@ impl Dispatcher {
             false => match v2::call::run_at(&dispatcher.caller, destination.clone(), &v2::monitoring::health_request())
                 .await
             {
+                Ok(answered) if dispatcher.is_refusal_of_proxy(&answered).await => {
+                    let at_proxy = dispatcher.single_destination(&answered.endpoint)?;
+                    dispatcher.v3().run_at(&at_proxy, &v3::probes::Health).await.map(|answered| answered.response)
+                }
                 Ok(answered) => return v2::monitoring::decode_health(&answered),
                 Err(error) => dispatcher.fall_back_to_grpc(error, &destination, &v3::probes::Health).await,
             },
@@ -56,6 +61,20 @@ impl Dispatcher {
             Ok(value) => value.try_into(),
             Err(error) if is_single => Err(unwrap_single_error(error)),
             Err(error) => Err(error),
+        }
+    }
+
+    /// `grpc-proxy` answers `/health` by a read without a login, and so calls every cluster with passwords unhealthy. Unlike
+    /// etcd, it has no `/version`.
+    async fn is_refusal_of_proxy(&self, answered: &Answered) -> bool {
+        if !v2::monitoring::is_unhealthy(&answered.response) || self.protocol() == Protocol::V2 || !self.v3().has_user()
+        {
+            return false;
+        }
+        let Ok(server) = self.single_destination(&answered.endpoint) else { return false };
+        match v2::call::run_at(&self.caller, server, &v2::monitoring::version_request()).await {
+            Ok(version) => version.response.http_status == 404,
+            Err(error) => error.http_status() == 404,
         }
     }
 

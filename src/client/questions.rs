@@ -203,8 +203,8 @@ impl Questions<'_> {
                 Err(ConnectionError::HttpStatus(403)) => Reported::Nothing,
                 result => result.map_err(|error| sender.explain_grpc_error(error, &target, "before the answer"))?,
             };
-            if let Reported::Id(id) = reported {
-                channel.cluster.set(id);
+            if !matches!(reported, Reported::NotYet(_)) {
+                channel.mark_checked(reported.id());
             }
             sender.pool.channels().add(&target.origin, false, channel.clone());
             let mut report = self.report.lock();

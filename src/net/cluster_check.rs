@@ -67,7 +67,12 @@ impl Sender<'_> {
     pub(super) fn needs_cluster_check(&self, connection: &Connection, request: &Request, target: &Target) -> bool {
         // A quorum read passes through Raft's log, and can crash a member of a cluster that no survey has looked at.
         let is_harmless = is_read_at_endpoint(request, target) && !request.is_quorum_read();
-        !is_harmless && !self.is_proven(connection, target) && self.own_cluster.needs_check(target)
+        let is_exempt = match self.own_cluster.expected_id(target) {
+            Some(expected) => is_harmless || connection.cluster == Some(expected),
+            // The response to a read could not be told from that of the right cluster.
+            None => connection.is_checked,
+        };
+        !is_exempt && self.own_cluster.needs_check(target)
     }
 
     fn is_proven(&self, connection: &Connection, target: &Target) -> bool {
@@ -151,10 +156,8 @@ impl Sender<'_> {
         let reported = result.map_err(|error| self.explain_grpc_error(error, target, "before the answer"))?;
         self.own_cluster.admit(target, reported.id(), Asking::OverGrpc).await?;
         // A server that cannot tell yet takes no write either. It is asked again before the next request.
-        if !matches!(reported, Reported::NotYet(_))
-            && let Some(cluster) = reported.id().or(self.own_cluster.expected_id(target))
-        {
-            channel.cluster.set(cluster);
+        if !matches!(reported, Reported::NotYet(_)) {
+            channel.mark_checked(reported.id().or(self.own_cluster.expected_id(target)));
         }
         Ok(())
     }

@@ -202,6 +202,7 @@ impl Sender<'_> {
             connection = self.connection(way).await?;
         }
         connection.cluster = self.own_cluster.expected_id(way.target);
+        connection.is_checked = true;
         Ok(connection)
     }
 

@@ -23,6 +23,14 @@ fn a_proxy_tells_the_version_of_its_server_and_no_wrong_leader() {
 }
 
 #[test]
+fn a_cluster_with_passwords_is_healthy_behind_a_proxy() {
+    let server = EtcdServer::builder().enable_v2(false).plain().auth("root", "toor").start();
+    let proxy = GrpcProxy::of(&server);
+    let client = Config::new(&[proxy.endpoint()]).credentials("root", "toor").build();
+    assert!(client.health(None).expect("an answer"));
+}
+
+#[test]
 fn a_sync_takes_the_address_that_a_proxy_tells_without_scheme() {
     if transport::skips_over_tls(NO_CERTIFICATES) {
         return;

@@ -7,7 +7,7 @@ use std::time::Duration;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Config, Context, Get};
 use etcd_test_on_both_protocols::on_both_protocols;
-use etcd_test_support::{Gate, Place, RawServer, Relay, wait_until};
+use etcd_test_support::{Gate, GrpcReply, Place, RawServer, Relay, ScriptedGrpc, wait_until};
 
 use crate::member::Does::*;
 use crate::member::Protocol;
@@ -35,6 +35,30 @@ fn a_connection_goes_on_opening_after_its_call_and_the_next_call_uses_it(protoco
     let second = get(&Context::with_timeout_ms(20_000));
     gates[1].open();
     second.expect("the first connection");
+}
+
+#[test]
+fn an_answer_that_arrives_between_two_calls_of_a_lone_thread_is_no_silence() {
+    const ROUND_TRIP: Duration = Duration::from_millis(500);
+    let context = Arc::new(Context::new());
+    let has_returned = Gate::new();
+    let (first, held) = (context.clone(), has_returned.clone());
+    let member = ScriptedGrpc::by(move |_| {
+        first.cancel();
+        held.wait();
+        GrpcReply::refusal(3, "etcdserver: key is not provided")
+    });
+    let relay = Relay::to(member.endpoint());
+    let link = RawServer::start(move |_, client| {
+        thread::sleep(ROUND_TRIP);
+        relay.adopt(client);
+    });
+    let client = Protocol::V3.client(&[link.http()]);
+    assert_eq!(client.kv_with(Some(&context)).get("k").expect_err("cancelled").status, ETCD_ERR_CANCELED);
+    has_returned.open();
+    thread::sleep(2 * ROUND_TRIP);
+    assert_eq!(client.kv().get("k").expect_err("refused").status, ETCD_ERR_API);
+    assert_eq!(link.connections(), 1);
 }
 
 #[on_both_protocols]

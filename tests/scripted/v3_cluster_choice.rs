@@ -1,12 +1,14 @@
 //! Which cluster a client takes when its servers cannot all tell their id, or disagree evenly.
 
+use std::sync::atomic::AtomicBool;
+use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex};
 
 use etcd_client::capi::client::log::ETCD_LOG_WARN;
 use etcd_client::testing::messages::{PutResponse, ResponseHeader};
 use etcd_test_harness::Context;
 use etcd_test_harness::capi::status::*;
-use etcd_test_support::{GrpcCall, GrpcReply, ScriptedGrpc};
+use etcd_test_support::{GrpcCall, GrpcReply, Relay, ScriptedGrpc};
 use prost::Message;
 
 use crate::log::Journal;
@@ -134,4 +136,35 @@ fn a_proxy_that_starts_late_takes_over_from_the_others() {
     }
     client.kv().put("k", "v").expect("the third proxy");
     assert_eq!(servers[2].calls().len(), 1);
+}
+
+#[test]
+fn a_stray_member_at_the_address_of_a_proxy_gets_no_call() {
+    let is_replaced = Arc::new(AtomicBool::new(false));
+    let start_proxy = |becomes_stray: bool| {
+        let is_replaced = is_replaced.clone();
+        ScriptedGrpc::by(move |_| match is_replaced.load(Relaxed) {
+            false => without_id(),
+            true if becomes_stray => of_cluster(STRAY),
+            true => starting(),
+        })
+    };
+    let servers = [true, false, false].map(start_proxy);
+    let relays = servers.each_ref().map(|server| Relay::to(server.endpoint()));
+    let client = V3.client(&relays.each_ref().map(Relay::endpoint));
+    client.kv().get("k").expect("the proxies");
+    is_replaced.store(true, Relaxed);
+    for relay in &relays {
+        relay.cut();
+    }
+    client.kv().get("k").expect_err("one of three");
+    assert_eq!(client.kv().put("k", "v").expect_err("one of three").outcome, ETCD_NOT_APPLIED);
+    assert!(servers[0].calls().iter().all(|call| !call.method.ends_with("/Put")));
+}
+
+#[test]
+fn a_stray_member_beside_one_proxy_gets_no_call() {
+    let servers = [of_cluster(STRAY), without_id()].map(Server::new);
+    V3.client(&endpoints(&servers)).kv().put("k", "v").expect("the proxy");
+    assert_eq!(servers.each_ref().map(|server| server.calls().len()), [0, 1]);
 }

@@ -34,15 +34,15 @@ impl Survey {
         let membership = self.membership();
         let members = || reports.iter().filter(|report| cluster.includes(report));
         let has_moved = former.is_some() && former != cluster.0;
-        let answering = self.endpoints.iter().filter(|servers| servers.has_member_of(cluster));
-        let origins = answering.map(|servers| servers.endpoint.origin().clone()).collect();
+        let uncheckable = self.endpoints.iter().filter(|servers| servers.drop_the_question());
+        let uncheckable = uncheckable.map(|servers| servers.endpoint.origin().clone()).collect();
         self.update(|state| {
             if has_moved {
                 state.facts =
                     Facts { health_may_crash_member: state.facts.health_may_crash_member, ..Facts::default() };
                 membership.set_has(Need::Protocol, false);
             }
-            state.facts.origins = origins;
+            state.facts.uncheckable = uncheckable;
             // A client with one server has no choice, and follows it whatever it lists.
             let has_several_members =
                 reports.len() > 1 && members().any(|member| member.has_several_members == Some(true));

@@ -1,5 +1,5 @@
 //! Decides whether the server of a new connection belongs to the client's cluster. One with another id starts a survey. So
-//! does one that has not answered before, while the cluster has no id.
+//! does any that tells an id while the cluster is known only through proxies, which tell theirs only in a response.
 //!
 //! An address that came from a member or a redirect may lead elsewhere from this host, so it must have the id of the
 //! cluster that named it.
@@ -28,14 +28,13 @@ impl OwnCluster for Arc<Cluster> {
     }
 
     fn needs_check(&self, target: &Target) -> bool {
-        let is_in_question = self.expected_id(target).is_some() || self.is_newcomer(target);
+        let is_in_question = self.expected_id(target).is_some() || self.awaits_id(target);
         target.cluster.is_some() || (is_in_question && !self.follows_its_server(target))
     }
 
     fn learn(&self, target: &Target, reported: ClusterId) -> bool {
         let membership = &self.membership;
-        let is_covered = target.is_for_own_cluster && membership.has(Need::Cluster) && !self.is_newcomer(target);
-        if target.cluster.is_some() || !is_covered {
+        if target.cluster.is_some() || !target.is_for_own_cluster || !membership.has(Need::Cluster) {
             return false;
         }
         let own = membership.id.get_or_set(reported);
@@ -59,15 +58,16 @@ impl OwnCluster for Arc<Cluster> {
             {
                 return expected.verify(reported, &target.origin);
             }
-            let is_own = |id: ClusterId| self.learn(target, id) || self.expected_id(target).is_none_or(|own| own == id);
-            if reported.is_none_or(is_own) && !self.is_newcomer(target) {
+            let Some(reported) = reported else { return Ok(()) };
+            let is_own = || self.learn(target, reported) || self.expected_id(target).is_none_or(|own| own == reported);
+            if !self.awaits_id(target) && is_own() {
                 return Ok(());
             }
             if !self.is_named() && self.has_endpoint(&target.origin) {
                 let need = if asking == Asking::OverHttp { Need::Protocol } else { Need::Cluster };
                 Caller::new(self.clone(), Pool::separate(), None).next_round(need).await;
             }
-            self.require_no_newcomer(target)?;
+            self.require_known_id(target)?;
             self.require_own_id(&target.origin, reported)?;
             // The client has moved, and the call's verdict was about the former cluster.
             if asking == Asking::OverHttp { self.require_v2_is_safe() } else { Ok(()) }
@@ -100,18 +100,18 @@ impl Cluster {
         has_one_server && !membership.is_named && !membership.state.lock().facts.has_several_members
     }
 
-    /// Whether the cluster was chosen without an id, and without an answer from this endpoint.
-    fn is_newcomer(self: &Arc<Self>, target: &Target) -> bool {
+    /// Whether the cluster was chosen without an id, so that a server which tells one when asked is none of the chosen.
+    fn awaits_id(self: &Arc<Self>, target: &Target) -> bool {
         let membership = &self.membership;
         if membership.id().is_some() || !target.is_for_own_cluster || !membership.has(Need::Cluster) {
             return false;
         }
-        let has_answered = membership.state.lock().facts.origins.contains(&target.origin);
-        !has_answered && self.has_endpoint(&target.origin)
+        let is_checkable = !membership.state.lock().facts.uncheckable.contains(&target.origin);
+        is_checkable && self.has_endpoint(&target.origin) && !self.follows_its_server(target)
     }
 
-    fn require_no_newcomer(self: &Arc<Self>, target: &Target) -> Result<()> {
-        if !self.is_newcomer(target) {
+    fn require_known_id(self: &Arc<Self>, target: &Target) -> Result<()> {
+        if !self.awaits_id(target) {
             return Ok(());
         }
         let origin = target.origin.to_string();
@@ -122,8 +122,7 @@ impl Cluster {
         Err(Error::new(Status::InvalidResponse, text).at(&origin))
     }
 
-    fn require_own_id(&self, origin: &Origin, reported: Option<ClusterId>) -> Result<()> {
-        let Some(reported) = reported else { return Ok(()) };
+    fn require_own_id(&self, origin: &Origin, reported: ClusterId) -> Result<()> {
         let Some(own) = self.membership.id().filter(|own| *own != reported) else { return Ok(()) };
         reach(Branch::OtherClusterIsLeftAlone);
         let origin = origin.to_string();

@@ -47,3 +47,9 @@ pub(super) fn no_protocol(reports: &[Report]) -> Error {
     let list = reports.iter().map(|report| report.error.clone().unwrap_or_else(|| report.to_error()));
     cluster_unavailable(list.collect())
 }
+
+/// The error for a call that has given up when the cluster was clear, but not all else that the client needs.
+pub(super) fn still_asking(reports: &[Report]) -> Error {
+    let text = "the client is still asking its servers what they serve; try again, or allow more time";
+    Error::new(Status::Cluster, text).with_list(reports.iter().filter_map(|report| report.error.clone()).collect())
+}

@@ -50,8 +50,9 @@ impl Servers {
         self.of_endpoint.lock().is_complete
     }
 
-    pub fn has_member_of(&self, cluster: Chosen) -> bool {
-        self.reports().iter().any(|report| cluster.includes(report))
+    /// Whether they are all proxies that answer other requests, but not the one for the id.
+    pub fn drop_the_question(&self) -> bool {
+        self.reports().iter().all(|report| report.has_answered && report.id.is_none() && report.error.is_some())
     }
 
     /// Makes calls begin at an address of this cluster.

@@ -47,8 +47,8 @@ pub(super) struct State {
 /// What the surveys have found out about the client's cluster.
 #[derive(Clone, Default)]
 pub struct Facts {
-    /// The endpoints at which it has answered. Until it has told an id, no other is used without a survey.
-    pub(super) origins: Vec<Arc<Origin>>,
+    /// The proxies that drop the question for the id, so that their connections cannot be checked.
+    pub(super) uncheckable: Vec<Arc<Origin>>,
     pub(super) has_several_members: bool,
     pub(super) too_new: Option<Arc<str>>,
     pub(super) second_store: Option<SeenStore>,

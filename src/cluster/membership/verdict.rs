@@ -28,7 +28,7 @@ pub struct Known {
     pub too_new: Option<Arc<str>>,
 }
 
-/// The chosen cluster. If its servers tell no id, it consists of those that have answered.
+/// The chosen cluster. Without an id, it consists of the servers that have answered and tell none.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Chosen(pub Option<ClusterId>);
 
@@ -63,20 +63,23 @@ pub fn choose_cluster(reports: &[Report], known: &Known, has_waited: bool) -> Op
         let successor = majority.filter(|id| !known.is_named && !may_be_emptied(*id));
         return has_waited.then_some(Chosen(successor.or(known.id)));
     }
-    if majority.is_some() {
-        return Some(Chosen(majority));
+    // Emptied members with etcd's default name all have the same id, so a cluster of one is no majority while others may answer.
+    let may_have_several = |report: &Report| report.has_several_members.unwrap_or(report.is_complete);
+    let is_final = |id: &ClusterId| servers_of(*id).count() == reports.len() || servers_of(*id).any(may_have_several);
+    if let Some(id) = majority.filter(is_final) {
+        return Some(Chosen(Some(id)));
     }
     if !has_waited {
         return None;
     }
     let large: Vec<ClusterId> = ids.iter().copied().filter(|id| has_several_members(*id) == Some(true)).collect();
-    if let [only] = large[..] {
-        return Some(Chosen(Some(only)));
-    }
-    match ids[..] {
-        [] if reports.iter().any(|report| Chosen(None).includes(report)) => Some(Chosen(None)),
-        // Half is enough for the usual pair of ports 2379 and 4001. A server without an id is no witness for it.
-        [only] if 2 * servers_of(only).count() >= reports.len() => Some(Chosen(Some(only))),
+    match (&large[..], &ids[..]) {
+        ([only], _) => Some(Chosen(Some(*only))),
+        ([], _) if majority.is_some() => Some(Chosen(majority)),
+        // A proxy may stand before the right cluster, whose id comes with its first response.
+        ([], _) if reports.iter().any(|report| Chosen(None).includes(report)) => Some(Chosen(None)),
+        // Half is enough for the usual pair of ports 2379 and 4001.
+        ([], [only]) if 2 * servers_of(*only).count() >= reports.len() => Some(Chosen(Some(*only))),
         _ => None,
     }
 }

@@ -4,10 +4,11 @@ use std::pin::pin;
 use std::sync::Weak;
 use std::time::Instant;
 
-use super::failure::no_cluster;
+use super::failure::{no_cluster, still_asking};
 use super::report::Report;
 use super::state::Need;
 use super::survey::Survey;
+use super::verdict::choose_cluster;
 use crate::cluster::call::{describe_interruption, interrupted_after_failure, record_unsent};
 use crate::cluster::caller::{Caller, interruption};
 use crate::cluster::config::Protocol;
@@ -124,7 +125,9 @@ impl Caller {
             return Err(Error::new(status, format!("{why}; nothing was sent")));
         }
         let is_silent = last_failure.is_none() && reports.iter().all(Report::is_silent);
-        let error = interrupted_after_failure(status, &why, last_failure.unwrap_or_else(|| no_cluster(&reports)));
+        let has_cluster = choose_cluster(&reports, &self.cluster.membership.known(), false).is_some();
+        let explain = || if has_cluster { still_asking(&reports) } else { no_cluster(&reports) };
+        let error = interrupted_after_failure(status, &why, last_failure.unwrap_or_else(explain));
         record_unsent(self, started, &error);
         if !is_silent {
             return Err(error);

@@ -75,6 +75,7 @@ impl Sender<'_> {
     pub(super) fn is_verified(&self, channel: &Channel, target: &Target) -> bool {
         match (self.own_cluster.expected_id(target), channel.cluster.get()) {
             (Some(expected), Some(known)) => known == expected,
+            (None, None) if channel.is_checked() => true,
             _ => !self.own_cluster.needs_check(target),
         }
     }

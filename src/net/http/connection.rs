@@ -31,6 +31,8 @@ pub struct Connection {
     pub carrier: Carrier,
     /// The cluster id that the server has reported on this connection.
     pub cluster: Option<ClusterId>,
+    /// Whether the server has been asked for that, even if it has told none.
+    pub is_checked: bool,
     engine: Engine,
     byte_counts: Arc<ByteCounts>,
     route: Option<Route>,
@@ -70,6 +72,7 @@ impl Connection {
         Box::new(Connection {
             carrier,
             cluster: None,
+            is_checked: false,
             engine,
             byte_counts,
             route,

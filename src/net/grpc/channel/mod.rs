@@ -11,6 +11,7 @@ mod watchdog;
 mod wire;
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::Waker;
 use std::time::{Duration, Instant};
 
@@ -25,7 +26,7 @@ use super::error::ConnectionError;
 use super::request::{Authority, GrpcRequest};
 use super::upload::{MAX_SMALL_REQUEST, Message, Upload};
 use crate::common::mutex::Mutex;
-use crate::net::cluster_id::SharedClusterId;
+use crate::net::cluster_id::{ClusterId, SharedClusterId};
 use crate::net::deadline::MIN_RETRY_TIME;
 use crate::net::dns::addresses::Route;
 use crate::net::idle::has_expired;
@@ -85,6 +86,7 @@ pub struct Channel {
     authority: Authority,
     /// The cluster that the server has been checked against.
     pub cluster: SharedClusterId,
+    is_checked: AtomicBool,
     /// What the server has said of its release, which it cannot change without closing the connection. None if it does not
     /// tell. A proxy's connection does outlive an upgrade.
     pub release: Mutex<Option<Option<Release>>>,
@@ -191,10 +193,23 @@ impl Channel {
             sender,
             authority,
             cluster: SharedClusterId::default(),
+            is_checked: AtomicBool::new(false),
             release: Mutex::default(),
             route,
             opened_at,
         }))
+    }
+
+    /// Whether the server has been asked for its cluster, even if it has told none.
+    pub fn is_checked(&self) -> bool {
+        self.is_checked.load(Ordering::Relaxed)
+    }
+
+    pub fn mark_checked(&self, cluster: Option<ClusterId>) {
+        if let Some(cluster) = cluster {
+            self.cluster.set(cluster);
+        }
+        self.is_checked.store(true, Ordering::Relaxed);
     }
 
     pub fn byte_counts(&self) -> &Arc<ByteCounts> {
@@ -207,7 +222,8 @@ impl Channel {
 
     pub fn availability(&self, is_large_request: bool, now: Instant) -> Availability {
         let state = self.shared.state.lock();
-        let is_silent = state.is_silent_for(MAX_SILENCE, now);
+        // Without a thread, an answer that came after its call had ended is still unread.
+        let is_silent = state.is_silent_for(MAX_SILENCE, now) && !self.shared.wire.has_input();
         // Without a thread, the task cannot close it between calls.
         let is_useless = is_silent || state.is_full() || has_expired(state.used_at, now);
         if state.is_retired || (state.calls == 0 && is_useless) {

@@ -58,6 +58,12 @@ impl Wire {
         }
     }
 
+    /// Whether the kernel holds bytes that have not been read.
+    pub fn has_input(&self) -> bool {
+        let socket = &mut self.0.lock().socket;
+        socket.as_mut().is_some_and(|socket| matches!(socket.get_mut().get_mut().transport().peek(), Ok(1..)))
+    }
+
     pub fn measure_upload(&self) {
         if let Some(socket) = &mut self.0.lock().socket {
             socket.get_mut().get_mut().transport().measure_upload();
