@@ -181,7 +181,7 @@ const SECTIONS: &[(&str, &str, &[&str])] = &[
     ("Keys API: options", "etcd_get_options_*, etcd_set_options_*", &["keys/options"]),
     ("Keys API: watchers", "etcd_watcher_*", &["keys/watcher"]),
     ("Futures and event loops", "etcd_future_*, etcd_queue_*", &["border/future", "border/queue"]),
-    ("Logs and hooks", "etcd_config_set_log, etcd_config_set_hook", &["client/log", "client/hook"]),
+    ("Logs and hooks", "etcd_config_set_log, etcd_config_set_hook", &["client/log", "border/call_view", "client/hook"]),
     ("Health and metrics", "etcd_client_health, etcd_client_metrics", &["client/monitoring"]),
     ("Discovery and dialers", "etcd_discover_srv, etcd_config_set_dialer", &["client/discovery", "client/dialer"]),
     ("Members", "etcd_members_*", &["admin/members"]),

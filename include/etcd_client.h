@@ -5325,7 +5325,7 @@ ETCD_API void etcd_queue_wakeup(struct etcd_queue *queue);
 
 /**
  * One call, as its hook sees it. Both functions of the hook get the same pointer, which is valid only while they run.
- * Every accessor accepts NULL and then returns NULL or 0.
+ * That of etcd_future_call is valid as long as its future. Every accessor accepts NULL and then returns NULL or 0.
  */
 typedef struct etcd_call etcd_call;
 
@@ -5429,6 +5429,26 @@ etcd_status etcd_config_set_hook(struct etcd_config *config,
                                  etcd_hook_fn after,
                                  void *user_data,
                                  etcd_drop_fn drop);
+
+/**
+ * Makes the futures of a client lazy if `on` is nonzero. This is for a language whose code must not run inside a
+ * callback of C: it runs its hook between the `_async` function and the wait, and again when the call has ended, with
+ * etcd_future_call.
+ *
+ * A lazy future's call starts at the first etcd_future_wait, even one of 0 ms, at etcd_future_on_ready, or at
+ * etcd_future_free. Its timeout counts from the `_async` function. Only the calls that would get the hook of
+ * etcd_config_set_hook are lazy. The default is off.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+ */
+ETCD_API etcd_status etcd_config_set_lazy_futures(struct etcd_config *config, int on);
+
+/**
+ * Returns the call of a lazy future, which is borrowed from it. It shows the end of the call if that has come before
+ * this function, or when the result has been taken. Returns NULL if the future is not lazy, is NULL, or was inherited
+ * through fork. May be called from any thread.
+ */
+ETCD_API struct etcd_call *etcd_future_call(const struct etcd_future *future);
 
 /**
  * Returns the name of the call's function without "etcd_" and "_async", such as "kv_put". The string is static.

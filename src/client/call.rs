@@ -128,6 +128,11 @@ impl<T> Call<T> {
         self.is_write
     }
 
+    /// Names the call, unless it has a name, and returns what is noted about it from then on.
+    pub fn traced(&mut self, operation: &'static CStr) -> &Arc<Trace> {
+        self.trace.get_or_insert_with(|| Arc::new(Trace::new(operation)))
+    }
+
     fn begin(self, mut dispatcher: Dispatcher) -> Boxed<T> {
         dispatcher.caller.trace = self.trace;
         (self.body)(dispatcher)
@@ -170,7 +175,7 @@ impl Client {
         if config.hook.is_none() && !config.has_operation_label {
             return None;
         }
-        let trace = call.trace.insert(Arc::new(Trace::new(operation)));
+        let trace = call.traced(operation);
         config.hook.as_ref().map(|before| before(trace))
     }
 
@@ -204,6 +209,8 @@ impl Client {
     /// Starts a call on the background thread. Time spent waiting for admission counts toward its deadline.
     pub fn start<T: Into<Value> + 'static>(self: &Arc<Client>, call: Call<T>, pending: &PendingCall) -> Result<()> {
         let running = self.enter_async()?;
+        // Before the guard exists, which would complete the result without the reason.
+        self.start_thread()?;
         let client = self.clone();
         let context = pending.context.clone();
         let outcome_if_lost = pending.outcome_if_lost();

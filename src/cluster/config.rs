@@ -120,6 +120,8 @@ pub struct Config {
     /// None lets the endpoints decide.
     pub cluster_id: Option<ClusterId>,
     pub hook: Option<Hook>,
+    /// Whether an asynchronous call starts only when its future is used, so that a package can run its own hook first.
+    pub has_lazy_futures: bool,
     /// Whether the metrics count each operation apart.
     pub has_operation_label: bool,
     pub proxy: ProxySetting,
@@ -163,6 +165,7 @@ impl Default for Config {
             waits_for_ready: false,
             cluster_id: None,
             hook: None,
+            has_lazy_futures: false,
             has_operation_label: false,
             proxy: ProxySetting::Environment,
             headers: ExtraHeaders::default(),

@@ -1,5 +1,5 @@
-//! What a hook and the metrics learn about one call of the application. A client that has asked for neither makes no
-//! `Trace`.
+//! What a hook and the metrics learn about one call of the application. A client that has asked for neither, nor for
+//! lazy futures, makes no `Trace`.
 
 use std::ffi::CStr;
 use std::sync::Arc;

@@ -112,6 +112,14 @@ impl<T: Send + 'static> Completion<T> {
         !state.is_pending()
     }
 
+    /// Reads a result that is set and not yet taken. `read` runs under the lock.
+    pub fn peek<R>(&self, read: impl FnOnce(&T) -> R) -> Option<R> {
+        match &self.state.lock().result {
+            ResultState::Ready(result) => Some(read(result)),
+            ResultState::Pending | ResultState::Taken => None,
+        }
+    }
+
     pub fn take(&self) -> Taken<T> {
         let mut state = self.state.lock();
         match std::mem::replace(&mut state.result, ResultState::Taken) {

@@ -10,6 +10,8 @@ c_only+='|etcd_mirror_value|ETCD_MIRROR_MISSING|ETCD_MIRROR_FAILED'
 c_only+='|etcd_error_message|etcd_error_detail'
 # It serves packages that give each call a context of their own.
 c_only+='|etcd_client_request_timeout_ms'
+# They serve packages that cannot run a hook inside a callback of C.
+c_only+='|etcd_config_set_lazy_futures|etcd_future_call'
 # It serves the layers with the APIs of other clients.
 c_only+='|etcd_config_overrides'
 # The generated methods pass these settings by name, which gives a reason.

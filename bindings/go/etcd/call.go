@@ -13,7 +13,7 @@ type (
 
 // do makes a call: begin starts it, and take gets what it brought when it has ended.
 func (c *Client) do(ctx context.Context, begin func(*C.etcd_context) *C.etcd_future,
-	take func(*C.etcd_future, **C.etcd_error) C.etcd_status) error {
+	take func(*C.etcd_future, **C.etcd_error) C.etcd_status) (err error) {
 	if !c.enter() {
 		return statusError(ErrClosed)
 	}
@@ -21,20 +21,22 @@ func (c *Client) do(ctx context.Context, begin func(*C.etcd_context) *C.etcd_fut
 	ctx, cancel := c.limited(ctx)
 	defer cancel()
 	defer c.log.await(ctx, logPatience)
-	turn := new(turn)
-	turn.begin()
-	defer turn.end()
+	beginTurn()
+	defer endTurn()
 	carried := carry(ctx)
 	defer carried.free()
 	if ctx.Err() != nil {
 		carried.end(ctx) // before the call, so that nothing is sent
 	}
-	future := withHook(ctx, c.hook, turn, func() cFuture { return begin(carried.c) })
+	future := begin(carried.c)
 	if future == nil {
 		return statusError(ErrNoMemory)
 	}
 	defer C.etcd_future_free(future)
-	if err := c.wait(ctx, turn, carried, future); err != nil {
+	if afterCall := c.beforeCall(ctx, future); afterCall != nil {
+		defer func() { afterCall(err) }()
+	}
+	if err := c.wait(ctx, carried, future); err != nil {
 		return err
 	}
 	var cErr *C.etcd_error
@@ -77,7 +79,7 @@ func (c *Client) directNow(a *arguments, call func(cError) C.etcd_status) error 
 	return failure(status, cErr)
 }
 
-// Makes a blocking call, which takes a thread. The caller limits their number.
+// Makes a blocking call, which takes a thread and has no hook. The caller limits their number.
 func (c *Client) blockNow(ctx context.Context, a *arguments, call func(cContext, cError) C.etcd_status) error {
 	if a.err != nil {
 		return a.err
@@ -89,7 +91,7 @@ func (c *Client) blockNow(ctx context.Context, a *arguments, call func(cContext,
 	ctx, cancel := c.limited(ctx)
 	defer cancel()
 	defer c.log.await(ctx, logPatience)
-	return withHook(ctx, c.hook, nil, func() error { return c.dials.restore(blockUntil(ctx, call)) })
+	return c.dials.restore(blockUntil(ctx, call))
 }
 
 // Makes a blocking call, and cancels it when ctx ends.
@@ -122,7 +124,7 @@ var afterContext = func(ctx context.Context, action func()) (forget func()) {
 }
 
 // Gives up the turn while it waits.
-func (c *Client) wait(ctx context.Context, turn *turn, carried carried, future *C.etcd_future) error {
+func (c *Client) wait(ctx context.Context, carried carried, future *C.etcd_future) error {
 	if C.etcd_future_is_ready(future) {
 		return nil
 	}
@@ -130,8 +132,8 @@ func (c *Client) wait(ctx context.Context, turn *turn, carried carried, future *
 	if status := c.onReady(future, func() { close(ready) }); status != C.ETCD_OK {
 		return statusError(Status(status))
 	}
-	turn.end()
-	defer turn.begin()
+	endTurn()
+	defer beginTurn()
 	select {
 	case <-ready:
 	case <-ctx.Done():

@@ -1,7 +1,6 @@
 package etcd
 
-// What C calls, through trampolines.go and hook.go. In a file of their own, because a file with exported functions must not define
-// any in C.
+// What C calls, through trampolines.go. In a file of their own, because a file with exported functions must not define any in C.
 
 // #include <etcd_client.h>
 import "C"
@@ -31,18 +30,6 @@ func goSnapshotProgress(handle C.uintptr_t, received, remaining C.uint64_t) {
 //export goLogMessage
 func goLogMessage(handle C.uintptr_t, level C.etcd_log_level, message *C.char) {
 	cgo.Handle(handle).Value().(func(LogLevel, string))(LogLevel(level), C.GoString(message))
-}
-
-//export goBeforeCall
-func goBeforeCall(thread C.uintptr_t, call *C.etcd_call) C.uintptr_t {
-	return C.uintptr_t(beforeCall(thread, call))
-}
-
-//export goAfterCall
-func goAfterCall(handle C.uintptr_t, call *C.etcd_call) {
-	hooked := cgo.Handle(handle)
-	defer hooked.Delete()
-	hooked.Value().(*hookedCall).end(call)
 }
 
 //export goDial

@@ -82,7 +82,7 @@ func (config Config) fill(c *C.etcd_config, list settingList, log *logger, dials
 		set.by("dialer", setDialer(c, config.Dialer, dials))
 	}
 	if config.Hook != nil {
-		set.by("hook", setHook(c))
+		set.by("hook", C.etcd_config_set_lazy_futures(c, 1))
 	}
 	if log != nil {
 		set.by("log level", setLog(c, config.LogLevel, log))

@@ -17,6 +17,7 @@ var notCalled = map[string]string{
 	"its advice names C functions":    "error_message",
 	"kv_copy.go reads many at once":   "kv_events_packed",
 	"logger.go has the queue":         "config_set_log_on_queue",
+	"lazy futures do it":              "config_set_hook call_set_data call_data call_status call_error",
 	"Response.Action has the name":    "response_action",
 	"StartAutoSync does it":           "client_auto_sync",
 	"watchers use futures":            "watcher_start kv_watcher_start",

@@ -1,43 +1,16 @@
 package etcd
 
-// #include <errno.h>
 // #include <etcd_client.h>
-//
-// uintptr_t goBeforeCall(uintptr_t thread, etcd_call *call);
-// void goAfterCall(uintptr_t handle, etcd_call *call);
-//
-// // Each thread has its own errno. A thread-local variable would need another library on Windows.
-// static uintptr_t this_thread(void) { return (uintptr_t)&errno; }
-//
-// static void before_call(void *user_data, etcd_call *call)
-// {
-//     (void)user_data;
-//     etcd_call_set_data(call, (void *)goBeforeCall(this_thread(), call));
-// }
-//
-// static void after_call(void *user_data, etcd_call *call)
-// {
-//     (void)user_data;
-//     uintptr_t handle = (uintptr_t)etcd_call_data(call);
-//     if (handle != 0)
-//         goAfterCall(handle, call);
-// }
-//
-// static etcd_status set_hook(etcd_config *config)
-// {
-//     return etcd_config_set_hook(config, before_call, after_call, NULL, NULL);
-// }
 import "C"
 
 import (
 	"context"
 	"log"
+	"reflect"
 	"runtime"
-	"runtime/cgo"
 	"runtime/debug"
 	"sync"
 	"sync/atomic"
-	"time"
 )
 
 // Hook runs before each call that sends requests, with the context of that call. The function that it returns, which may be nil,
@@ -46,7 +19,7 @@ import (
 //
 // Both halves run on the caller's goroutine, so several may run at once. A panic is recovered and written to the standard logger,
 // and the call goes on. They must not close the client, or end the goroutine with runtime.Goexit, as testing.T.Fatal does. Their
-// own calls get no hook, and those that take a thread fail with ErrWouldDeadlock. Each half takes a thread while it runs.
+// own calls get no hook.
 type Hook func(ctx context.Context, call *Call) (after func())
 
 // Call is one call, as a Hook sees it. All fields but Operation are set when the call has ended.
@@ -83,86 +56,49 @@ func (call *Call) SetTraceparent(traceparent string) error {
 	return failure(status, nil)
 }
 
-func setHook(config *C.etcd_config) C.etcd_status { return C.set_hook(config) }
+// Runs the first half of the hook for a lazy future, and returns the function that runs the second half with the call's error.
+// It returns nil if there is no second half.
+func (c *Client) beforeCall(ctx context.Context, future cFuture) (afterCall func(error)) {
+	if c.hook == nil {
+		return nil
+	}
+	native := C.etcd_future_call(future)
+	if native == nil || isInsideHook() {
+		return nil
+	}
+	call := &Call{Operation: C.GoString(C.etcd_call_operation(native)), c: native}
+	var after func()
+	runHalf(call, func() { after = c.hook(ctx, call) })
+	call.lock.Lock()
+	call.c = nil
+	call.lock.Unlock()
+	if after == nil {
+		return nil
+	}
+	return func(err error) {
+		ended := C.etcd_future_call(future)
+		call.Endpoint = C.GoString(C.etcd_call_endpoint(ended))
+		call.Attempts = int(C.etcd_call_attempts(ended))
+		if failed, ok := err.(*Error); ok {
+			copied := *failed // the hook may keep it, and the caller adds to its own
+			call.Err = &copied
+			call.Status = copied.Status
+		}
+		runHalf(call, after)
+	}
+}
 
 // The halves of hooks that are running.
 var runningHooks atomic.Int32
 
-// Whether this goroutine is in either half of a hook, of any client. The library knows that, and then refuses to poll a queue.
-func isInsideHook() bool {
-	if runningHooks.Load() == 0 {
-		return false
-	}
-	empty := C.etcd_queue_new()
-	defer C.etcd_queue_free(empty)
-	return C.etcd_queue_poll(empty, 0, 0) == -C.ETCD_ERR_WOULD_DEADLOCK
-}
-
-// A call from just before it starts until its hook has ended.
-type hookedCall struct {
-	Call
-	ctx   context.Context
-	hook  Hook
-	turn  *turn // nil in a blocking call
-	after func()
-}
-
-// The *hookedCall that each thread is starting. The library tells the first half of a hook nothing about the caller, but runs it
-// on the caller's thread.
-var startingCalls sync.Map
-
-// Returns the result of start, a C function that may run the first half of the hook.
-func withHook[T any](ctx context.Context, hook Hook, turn *turn, start func() T) T {
-	if hook == nil {
-		return start()
-	}
-	runtime.LockOSThread()
-	defer runtime.UnlockOSThread()
-	thread := C.this_thread()
-	startingCalls.Store(thread, &hookedCall{ctx: ctx, hook: hook, turn: turn})
-	defer startingCalls.Delete(thread)
-	return start()
-}
-
-// Runs the first half. Returns a handle of the *hookedCall if there is a second half, and otherwise 0.
-func beforeCall(thread C.uintptr_t, c *C.etcd_call) cgo.Handle {
-	starting, found := startingCalls.LoadAndDelete(thread)
-	if !found {
-		return 0
-	}
-	call := starting.(*hookedCall)
-	call.Operation, call.c = C.GoString(C.etcd_call_operation(c)), c
-	call.recovering(func() { call.after = call.hook(call.ctx, &call.Call) })
-	call.lock.Lock()
-	call.c = nil
-	call.lock.Unlock()
-	if call.after == nil {
-		return 0
-	}
-	return cgo.NewHandle(call)
-}
-
-func (call *hookedCall) end(c *C.etcd_call) {
-	call.Endpoint = C.GoString(C.etcd_call_endpoint(c))
-	call.Attempts = int(C.etcd_call_attempts(c))
-	call.Status = Status(C.etcd_call_status(c))
-	call.recovering(func() {
-		if cErr := C.etcd_call_error(c); cErr != nil {
-			err := copyError(cErr)
-			call.Err = explainCancellation(call.ctx, err)
-			call.Status = err.Status
-		}
-		call.after()
-	})
-}
-
-// A panic must not unwind through the library. Raised again later, it would hide from the caller whether a write was applied.
-func (call *hookedCall) recovering(half func()) {
+// Gives up the turn, because a hook may wait. It logs a panic, which would hide from the caller whether a write was applied.
+//
+//go:noinline
+func runHalf(call *Call, half func()) {
+	endTurn()
+	defer beginTurn()
 	runningHooks.Add(1)
 	defer runningHooks.Add(-1)
-	if call.turn != nil {
-		defer time.AfterFunc(hookPatience, call.turn.end).Stop()
-	}
 	returned := false // recover cannot tell panic(nil) from none
 	defer func() {
 		if value := recover(); !returned {
@@ -171,4 +107,24 @@ func (call *hookedCall) recovering(half func()) {
 	}()
 	half()
 	returned = true
+}
+
+// Whether this goroutine is in either half of a hook, of any client. Only its stack tells, because a hook may use any context.
+func isInsideHook() bool {
+	if runningHooks.Load() == 0 {
+		return false
+	}
+	entry := reflect.ValueOf(runHalf).Pointer()
+	var callers [64]uintptr
+	for skip := 0; ; skip += len(callers) {
+		count := runtime.Callers(skip, callers[:])
+		for _, caller := range callers[:count] {
+			if function := runtime.FuncForPC(caller - 1); function != nil && function.Entry() == entry {
+				return true
+			}
+		}
+		if count < len(callers) {
+			return false
+		}
+	}
 }

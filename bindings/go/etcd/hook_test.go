@@ -89,11 +89,21 @@ func TestV3APanicInAHookIsLoggedAndTheWriteGoesOn(t *testing.T) {
 	wantEqual(t, strings.Contains(logged.String(), "kv_delete: second half"), true)
 }
 
+func atDepth(frames int, call func()) {
+	if frames == 0 {
+		call()
+		return
+	}
+	atDepth(frames-1, call)
+}
+
 func TestV3TheCallsOfAHookGetNoHook(t *testing.T) {
 	var client *etcd.Client
 	var results []error
-	client = hookedClient(t, func(ctx context.Context, _ *etcd.Call) func() {
-		read := func() { results = append(results, try(client.KV().Get(ctx, "a")).err) }
+	client = hookedClient(t, func(context.Context, *etcd.Call) func() {
+		read := func() {
+			atDepth(100, func() { results = append(results, try(client.KV().Get(context.Background(), "a")).err) })
+		}
 		read()
 		return read
 	})

@@ -3,10 +3,7 @@ package etcd
 // #include <etcd_client.h>
 import "C"
 
-import (
-	"context"
-	"errors"
-)
+import "context"
 
 // KV is the v3 API. Keys and values may contain any byte.
 type KV struct{ client *Client }
@@ -100,18 +97,16 @@ func (kv KV) Pages(ctx context.Context, key string, pageLen int, options ...OpOp
 type cResponse = **C.etcd_kv_response
 
 // Like keyValues, for a call that has both forms. One that is alone blocks, because a future would wake two more threads. The
-// others are futures, which share their wakeups, so that all requests of a client together take at most one thread.
+// others are futures, which share their wakeups, so that all requests of a client together take at most one thread. A hook
+// needs a future.
 func (c *Client) request(ctx context.Context, a *arguments, block func(cContext, cResponse, cError) C.etcd_status,
 	begin func(cContext) cFuture) (*KVResponse, error) {
 	defer c.requests.Add(-1)
-	if c.requests.Add(1) > 1 {
+	if c.requests.Add(1) > 1 || c.hook != nil {
 		return c.keyValues(ctx, a, begin)
 	}
 	var response *C.etcd_kv_response
 	err := c.blockNow(ctx, a, func(context cContext, cErr cError) C.etcd_status { return block(context, &response, cErr) })
-	if errors.Is(err, ErrWouldDeadlock) { // inside a hook; nothing was sent
-		return c.keyValues(ctx, a, begin)
-	}
 	if err != nil {
 		return nil, err
 	}

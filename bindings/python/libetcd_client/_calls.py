@@ -11,7 +11,6 @@ from ._arguments import Seconds
 from ._core import Core as Core
 from ._handle import Function, Handle
 from ._help import name_methods, spelled_out
-from ._hook_notes import Notes
 from ._request import Call as Call
 from ._request import Request
 from .context import Context, limit_of
@@ -46,10 +45,9 @@ class ClientPart:
         self, begin: Function, take: Callable[[Handle], T], context: Optional[Context], timeout: Optional[Seconds], *arguments: object
     ) -> Call[T]:
         arguments = self._handle, None if context is None and timeout is None else limit_of(context, timeout), *arguments
-        if (hook := self._core.hook) is None or not _hooked.applies_to(begin.__name__):
+        if (hook := self._core.hook) is None or _hooked.is_running():
             return Request(begin, arguments, take)
-        notes = Notes()
-        return _hooked.Hooked(hook, begin.__name__, notes, Request(notes.around(begin), arguments, notes.around(take)))
+        return _hooked.Hooked(hook, begin, arguments, take)
 
 
 class Owned(ClientPart):

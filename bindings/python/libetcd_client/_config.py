@@ -7,7 +7,7 @@ import numbers
 from ctypes import string_at
 from typing import Any, Iterable, Mapping, NamedTuple, Optional, Union
 
-from . import _arguments, _constants, _hook_notes
+from . import _arguments, _constants
 from ._arguments import flag_if_given, integer, milliseconds, path, text
 from ._handle import Handle
 from ._invoke import invoke, obtain, obtain_strings
@@ -51,7 +51,7 @@ def new_config(endpoints: Union[Endpoints, Environment], settings: Settings, log
     config: Handle = lib.etcd_config_new()
     check(lib.etcd_config_set_log_language(config, _constants.LANGUAGE_PYTHON))
     if settings.get("hook") is not None:
-        _hook_notes.install(config)
+        check(lib.etcd_config_set_lazy_futures(config, True))
     if log is not None:
         log.attach(config)
     if not isinstance(endpoints, Environment):

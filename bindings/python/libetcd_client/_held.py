@@ -28,11 +28,14 @@ class Held(Owned):
 
     def _end(self, context: Context | None, timeout: Seconds | None) -> Call[None]:
         def begin(*arguments: object) -> object:
-            future = self._ending(*arguments)
-            self._mark_ended()  # only now, or an interrupt could leave it held with nobody to end it
-            return future
+            try:
+                future = self._ending(*arguments)
+                self._mark_ended()  # only now, or an interrupt could leave it held with nobody to end it
+                return future
+            except BaseException:
+                future = None  # the traceback would keep it, and a lazy one would not start
+                raise
 
-        begin.__name__ = self._ending.__name__  # for the hook
         return self._request(begin, take_nothing, context, timeout)
 
     def _give_up(self) -> None:

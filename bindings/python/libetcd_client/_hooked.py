@@ -1,4 +1,4 @@
-"""Runs the application's hook around a call, outside of any callback of the library."""
+"""Runs the application's hook around a call, outside of any callback of the library: its futures are lazy."""
 
 from __future__ import annotations
 
@@ -12,15 +12,15 @@ from typing import Generic, TypeVar
 
 from . import _constants
 from ._arguments import text
-from ._hook_notes import Notes
+from ._handle import Function, Handle
+from ._library import quick_lib
 from ._loop_queue import LoopQueue
-from ._request import Call
+from ._request import Request
 from .errors import Error, InvalidArgument, Outcome, of_status
 from .hook import Hook, HookCall
 
 T = TypeVar("T")
 
-_WITHOUT_HOOK = "etcd_watcher_", "etcd_kv_watcher_", "etcd_mirror_", "etcd_registration_wait"
 _BAD_TRACEPARENT = "traceparent: was not sent; it has to look like 00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
 
 
@@ -30,12 +30,12 @@ def checked(hook: Hook) -> Hook:
     return hook
 
 
-def applies_to(function: str) -> bool:
+def is_running() -> bool:
     """Asks the stack whether a hook is running, because a signal could leave a flag set."""
     frame: FrameType | None = sys._getframe()
     while frame is not None and frame.f_code is not _run.__code__:
         frame = frame.f_back
-    return frame is None and not function.startswith(_WITHOUT_HOOK)
+    return frame is not None
 
 
 def _run(half: Callable[[HookCall], T], call: HookCall) -> T | None:
@@ -50,18 +50,29 @@ def _report(error: Exception) -> None:
     logging.getLogger("etcd_client").error("the hook has failed, which does not affect its call", exc_info=error)
 
 
-class Hooked(Generic[T]):
-    """A call of the library's `function` between the two halves of a hook. It reports to `notes`."""
+def _send_traceparent(native: int, traceparent: str) -> None:
+    try:
+        if quick_lib.etcd_call_set_traceparent(native, text("traceparent", traceparent)):
+            _report(InvalidArgument(_BAD_TRACEPARENT))
+    except (TypeError, InvalidArgument) as error:
+        _report(error)
 
-    def __init__(self, hook: Hook, function: str, notes: Notes, inner: Call[T]) -> None:
-        self._hook, self._notes, self._inner = hook, notes, inner
-        self._call = HookCall(function.removeprefix("etcd_").removesuffix("_async"))
+
+class Hooked(Generic[T]):
+    """A Request between the two halves of a hook, unless the library says that it has none."""
+
+    def __init__(self, hook: Hook, begin: Function, arguments: tuple[object, ...], take: Callable[[Handle], T]) -> None:
+        self._hook = hook
+        self._make_future = begin
+        self._arguments = arguments
+        self._take = take
+        self._future: Handle | None = None
+        self._call: HookCall | None = None
         self._after: Callable[[HookCall], object] | None = None
 
     def result(self) -> T:
         try:
-            self._begin()
-            result = self._inner.result()
+            result = self._begin().result()
         except BaseException as exception:
             self._end(exception)
             raise
@@ -70,27 +81,38 @@ class Hooked(Generic[T]):
 
     async def result_async(self, queue: LoopQueue) -> T:
         try:
-            self._begin()
-            result = await self._inner.result_async(queue)
+            result = await self._begin().result_async(queue)
         except BaseException as exception:
             self._end(exception)
             raise
         self._end(None)
         return result
 
-    def _begin(self) -> None:
-        self._after = _run(self._hook, self._call)
-        if (traceparent := self._call.traceparent) is not None:
-            try:
-                self._notes.traceparent = text("traceparent", traceparent)
-            except (TypeError, InvalidArgument) as error:
-                _report(error)
+    def _begin(self) -> Request[T]:
+        """Runs the first half. The call starts when the Request waits for it."""
+        self._future = future = self._make_future(*self._arguments)
+        if native := quick_lib.etcd_future_call(future):
+            self._call = HookCall(quick_lib.etcd_call_operation(native).decode())
+            self._after = _run(self._hook, self._call)
+            if self._call.traceparent is not None:
+                _send_traceparent(native, self._call.traceparent)
+        return Request(lambda: future, (), self._note_and_take)
+
+    def _note_and_take(self, future: Handle) -> T:
+        if self._call is not None:
+            native = quick_lib.etcd_future_call(future)
+            endpoint = quick_lib.etcd_call_endpoint(native)
+            self._call.endpoint = None if endpoint is None else endpoint.decode()
+            self._call.attempts = quick_lib.etcd_call_attempts(native)
+        return self._take(future)
 
     def _end(self, exception: BaseException | None) -> None:
-        call = self._call
-        is_refused, call.endpoint, call.attempts = self._notes.summary()
-        if is_refused:
-            _report(InvalidArgument(_BAD_TRACEPARENT))
+        """Lets go of the future and the arguments, which a traceback would keep, and runs the second half."""
+        if self._future is not None:
+            self._future.free()
+        self._arguments = ()
+        if (call := self._call) is None:
+            return
         if isinstance(exception, Error):
             call.error = copy.copy(exception)  # without the traceback, which would keep the caller's objects alive
         elif exception is not None:

@@ -116,4 +116,3 @@ def _unpatched(name: str) -> Any:
 start_thread: Callable[[Callable[[], None], tuple[()]], int] = _unpatched("start_new_thread")
 thread_id: Callable[[], int] = _unpatched("get_ident")
 new_lock: Callable[[], _thread.LockType] = _unpatched("allocate_lock")
-ThreadLocal: type[Any] = _unpatched("_local")

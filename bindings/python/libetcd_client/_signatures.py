@@ -406,6 +406,8 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "etcd_config_set_log_on_queue": (c_int32, c_void_p, c_int32, c_void_p, LogFn, c_void_p, c_void_p),
     "etcd_config_set_log_language": (c_int32, c_void_p, c_int32),
     "etcd_config_set_hook": (c_int32, c_void_p, HookFn, HookFn, c_void_p, c_void_p),
+    "etcd_config_set_lazy_futures": (c_int32, c_void_p, c_int),
+    "etcd_future_call": (c_void_p, c_void_p),
     "etcd_call_operation": (c_char_p, c_void_p),
     "etcd_call_endpoint": (c_char_p, c_void_p),
     "etcd_call_attempts": (c_int64, c_void_p),

@@ -17,14 +17,6 @@ from .context import Context, derived
 from .errors import Busy, Closed, DeadlineExceeded, LeaseLost, check
 from .key_values import KeyValue
 
-# For each function that asks as a writer, the one that can ask as a reader, and its other flags.
-_WITH_FLAGS: dict[str, tuple[Function, int]] = {
-    "etcd_client_lock_async": (lib.etcd_client_lock_with_flags_async, 0),
-    "etcd_client_try_lock_async": (lib.etcd_client_lock_with_flags_async, _constants.LOCK_NO_WAIT),
-    "etcd_lock_acquire_async": (lib.etcd_lock_acquire_with_flags_async, 0),
-    "etcd_lock_try_async": (lib.etcd_lock_acquire_with_flags_async, _constants.LOCK_NO_WAIT),
-}
-
 
 class LockBase(Held):
     _noun = "lock"
@@ -138,7 +130,7 @@ def lock(
     There is no upgrade: a reader that also asks as a writer waits for itself.
     """
     refuse_no_time(timeout)
-    return acquire(self, lib.etcd_client_lock_async, name, value, shared, context, timeout, milliseconds("ttl", ttl))
+    return acquire(self, lib.etcd_client_lock_with_flags_async, 0, name, value, shared, context, timeout, milliseconds("ttl", ttl))
 
 
 def try_lock(
@@ -152,12 +144,14 @@ def try_lock(
     timeout: Optional[Seconds] = None,
 ) -> Acquisition:
     """As `lock`, but raises Locked instead of waiting. A reader gets that if a writer holds the lock or waits for it."""
-    return acquire(self, lib.etcd_client_try_lock_async, name, value, shared, context, timeout, milliseconds("ttl", ttl))
+    begin = lib.etcd_client_lock_with_flags_async
+    return acquire(self, begin, _constants.LOCK_NO_WAIT, name, value, shared, context, timeout, milliseconds("ttl", ttl))
 
 
 def acquire(
     part: ClientPart,
     begin: Function,
+    flags: int,
     name: Value,
     value: Value,
     shared: bool,
@@ -166,19 +160,9 @@ def acquire(
     *more: object,
 ) -> Acquisition:
     if flag("shared", shared):
-        begin = _as_reader(begin)
-    arguments = *sized("name", name), *sized("value", value), *more
+        flags |= _constants.LOCK_SHARED
+    arguments = *sized("name", name), *sized("value", value), *more, flags
     return acquisition(part, begin, lib.etcd_future_take_lock, freed_by(lib.etcd_lock_free)(), context, timeout, *arguments)
-
-
-def _as_reader(as_writer: Function) -> Function:
-    function, flags = _WITH_FLAGS[as_writer.__name__]
-
-    def begin(*arguments: object) -> object:
-        return function(*arguments, flags | _constants.LOCK_SHARED)
-
-    begin.__name__ = as_writer.__name__  # The hook must show the operation that the metrics show.
-    return begin
 
 
 def lock_holder(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Optional
 
+from . import _constants
 from ._arguments import AnyLease, Seconds, Value, lease_id, milliseconds
 from ._calls import Call, ClientPart, awaitable, blocking
 from ._handle import handle_type
@@ -82,7 +83,7 @@ def _lock(
     """As the client's `lock`, with this session. Its threads and tasks exclude each other too, unless they ask with `shared`."""
     refuse_no_time(timeout)
     self._use()
-    return acquire(self, lib.etcd_lock_acquire_async, name, value, shared, context, timeout)
+    return acquire(self, lib.etcd_lock_acquire_with_flags_async, 0, name, value, shared, context, timeout)
 
 
 def _try_lock(
@@ -96,7 +97,7 @@ def _try_lock(
 ) -> Acquisition:
     """As `lock`, but raises Locked instead of waiting. A reader gets that if a writer holds the lock or waits for it."""
     self._use()
-    return acquire(self, lib.etcd_lock_try_async, name, value, shared, context, timeout)
+    return acquire(self, lib.etcd_lock_acquire_with_flags_async, _constants.LOCK_NO_WAIT, name, value, shared, context, timeout)
 
 
 class Session(_SessionBase, HeldByThread):

@@ -46,6 +46,20 @@ class HookTest < V3Test
     assert_equal [taker], @ended
   end
 
+  def test_a_future_that_is_freed_ends_its_hook_with_what_is_known
+    ended = hooked.kv.put_async("a", "1")
+    eventually { ended.ready? }
+    ended.free
+    hooked(url_of(silent_server)).kv.put_async("a", "1").free
+    assert_equal([["ETCD_OK", NilClass], ["ETCD_ERR_NOT_READY", EtcdClient::NotReady]], @ended.map { [_1.status_name, _1.error.class] })
+  end
+
+  def test_a_future_starts_without_a_wait
+    future = hooked.kv.put_async("a", "1")
+    eventually { kv["a"] == "1" }
+    future.free
+  end
+
   def test_a_dropped_future_ends_its_hook_outside_the_finalizer
     mutex = Mutex.new
     traced = hooked(after_call: ->(call) { mutex.synchronize { @ended << call.operation } })

@@ -6,8 +6,7 @@ class WorkerTest < V3Test
   class Interruption < StandardError; end
 
   LOCK = "EtcdClient::Native.etcd_client_lock_with_flags_async".freeze
-  IN_FIRST_CALLBACK = "EtcdClient::Native.etcd_call_operation".freeze
-  IN_LAST_CALLBACK = "EtcdClient::Native.etcd_call_endpoint".freeze
+  CLOSE = "EtcdClient::Native.etcd_registration_close_async".freeze
 
   def test_an_interrupt_ends_a_call_that_has_no_asynchronous_form
     server = silent_server
@@ -30,25 +29,16 @@ class WorkerTest < V3Test
     eventually { !locked? }
   end
 
-  def test_a_trap_during_the_first_callback_cancels_the_call
-    silent = unlimited_client_of(silent_server, after_call: ->(_) {})
-    ended = false
-    assert_trapped(IN_FIRST_CALLBACK => -> { signal }, IN_LAST_CALLBACK => -> { ended = true }) { silent.kv["a"] }
-    assert ended, "the call goes on in the library"
-  end
-
-  def test_a_trap_during_the_last_callback_leaves_the_hook_its_status
-    statuses = []
-    etcd = client(namespace: key, request_timeout: PATIENCE, after_call: ->(call) { statuses << call.status_name })
-    future = etcd.kv.put_async("a", "1")
-    assert_trapped(IN_LAST_CALLBACK => -> { signal }) { future.value }
-    future.free
-    assert_equal ["ETCD_OK"], statuses
+  def test_a_trap_at_the_close_of_a_client_with_a_hook_leaves_no_key
+    registration = client(namespace: key, request_timeout: PATIENCE, after_call: ->(_) {}).register("job/a", "1", ttl: 600)
+    registration.wait
+    assert_trapped(CLOSE => -> { signal }) { registration.close }
+    eventually { !locked? }
   end
 
   private
 
-  def unlimited_client_of(server, **hook) = client("http://127.0.0.1:#{server.addr[1]}", request_timeout: 0, **hook)
+  def unlimited_client_of(server) = client("http://127.0.0.1:#{server.addr[1]}", request_timeout: 0)
   def locked? = kv.get("job/", prefix: true).count.positive?
 
   # Asserts that a trap ends the block. Each of `actions` runs when its method first returns, on the thread that has called it.

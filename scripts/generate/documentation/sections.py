@@ -49,7 +49,7 @@ SECTIONS = [
         "etcd_client_metrics", "Metrics", "a client's counters, and whether it reaches its cluster",
         names="etcd_client_(metrics|on_reachability)|etcd_reachability_fn|etcd_config_set_operation_label",
     ),
-    Section("etcd_config_set_hook", "Hooks", "trace each call", files="client/hook.rs"),
+    Section("etcd_config_set_hook", "Hooks", "trace each call", files="border/call_view.rs client/hook.rs"),
     Section("etcd_config_set_dialer", "Dialers", "open the connections yourself", files="client/dialer.rs"),
     Section("etcd_keys_get", "Keys API: reading", "read a key or list a directory", names="etcd_keys_get|etcd_get_options.*"),
     Section(

@@ -136,7 +136,8 @@ OTHERS = [
         MONITORING,
         "Hook",
         "Your functions run [before and after each call](operations.md#a-hook-around-each-call), for tracing.",
-        {"C": "etcd_config_set_hook", "C++": "hook", "Python": "hook", "Ruby": "before_call after_call", "Go": "Hook"},
+        {"C": "etcd_config_set_hook etcd_config_set_lazy_futures", "C++": "hook", "Python": "hook",
+         "Ruby": "before_call after_call", "Go": "Hook"},
     ),
 ]
 

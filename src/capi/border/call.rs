@@ -11,7 +11,6 @@ use super::future::{FutureHandle, etcd_future};
 use super::guard;
 use crate::capi::status::etcd_status;
 use crate::client::call::{Call, PendingCall};
-use crate::cluster::trace::AfterCall;
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::status::Status;
 use crate::ffi::handle::{Counted, Handle};
@@ -78,12 +77,19 @@ pub(crate) unsafe fn start<H: Subject, T: Output + 'static>(
     context: *const etcd_context,
     prepare: impl FnOnce(H::Object) -> Result<Call<T>>,
 ) -> *mut etcd_future {
-    new_future(T::KIND, subject, context, |owner, object, context| {
+    future_of(T::KIND, subject, context, |owner, object, context| {
         let mut call = prepare(object)?;
         let after_call = owner.client.trace(operation, &mut call);
         let pending = call.pending(&owner.client, context);
+        if owner.client.cluster().config.has_lazy_futures {
+            let trace = call.traced(operation).clone();
+            let start = move |owner: &ClientHandle, pending: &PendingCall| {
+                owner.call(|client| client.start(call, pending)).map_err(after_panic)
+            };
+            return Ok(FutureHandle::new(T::KIND, pending, after_call, owner.clone()).lazy(trace, Box::new(start)));
+        }
         match owner.client.start(call, &pending) {
-            Ok(()) => Ok((pending, after_call)),
+            Ok(()) => Ok(FutureHandle::new(T::KIND, pending, after_call, owner.clone())),
             Err(error) => {
                 if let Some(after_call) = after_call {
                     after_call(Some(owner.redact(error.clone())));
@@ -104,21 +110,32 @@ pub(crate) unsafe fn start_wait<H: Subject, T: Output + 'static>(
         let call = prepare(object)?;
         let pending = call.pending(&owner.client, context);
         owner.client.start(call, &pending)?;
-        Ok((pending, None))
+        Ok(pending)
     })
 }
 
-/// Makes the future of the call that `start` starts.
+/// Makes the future of the call that `start` starts, which has no hook.
 pub(crate) unsafe fn new_future<H: Subject>(
     kind: Kind,
     subject: *mut H,
     context: *const etcd_context,
-    start: impl FnOnce(&ClientHandle, H::Object, Option<&Context>) -> Result<(PendingCall, Option<AfterCall>)>,
+    start: impl FnOnce(&ClientHandle, H::Object, Option<&Context>) -> Result<PendingCall>,
+) -> *mut etcd_future {
+    future_of(kind, subject, context, |owner, object, context| {
+        Ok(FutureHandle::new(kind, start(owner, object, context)?, None, owner.clone()))
+    })
+}
+
+/// Hands the future that `make` makes to C, or else one that has its error.
+unsafe fn future_of<H: Subject>(
+    kind: Kind,
+    subject: *mut H,
+    context: *const etcd_context,
+    make: impl FnOnce(&Arc<ClientHandle>, H::Object, Option<&Context>) -> Result<FutureHandle>,
 ) -> *mut etcd_future {
     let started = || {
         let (owner, object, context) = arguments(subject, context)?;
-        let (pending, after_call) = owner.call(|_| start(&owner, object, context.as_ref()))?;
-        Ok(FutureHandle::new(kind, pending, after_call, owner))
+        owner.call(|_| make(&owner, object, context.as_ref()))
     };
     let failed = |error| FutureHandle::failed(kind, after_panic(error));
     guard::infallible(ptr::null_mut(), || Counted::<etcd_future>::new(started().unwrap_or_else(failed)).give())

@@ -3,17 +3,18 @@
 use std::ffi::c_void;
 use std::sync::Arc;
 
+use super::call_view::CallView;
 use super::client_handle::{ClientHandle, Finished};
 use super::error::etcd_error;
 use super::queue::{UserData, etcd_drop_fn, etcd_queue};
 use super::{guard, queue};
 use crate::capi::status::etcd_status;
 use crate::client::call::PendingCall;
-use crate::cluster::trace::AfterCall;
+use crate::cluster::trace::{AfterCall, Trace};
 use crate::common::error::{Error, Result};
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
-use crate::ffi::handle::{Counted, Handle};
+use crate::ffi::handle::{Counted, Handle, Object};
 use crate::ffi::{handle, process};
 use crate::rt::callback;
 use crate::rt::callback::queue::PollTimeout;
@@ -70,10 +71,20 @@ pub struct FutureHandle {
     call: PendingCall,
     /// The second half of the hook, until it has run.
     after: Option<Mutex<Option<AfterCall>>>,
+    lazy: Option<Box<Lazy>>,
     /// None if the call failed to start.
     owner: Option<Arc<ClientHandle>>,
     callbacks: Arc<CallbackThread>,
     process: u32,
+}
+
+/// Starts the call of a lazy future.
+type Start = Box<dyn FnOnce(&ClientHandle, &PendingCall) -> Result<()> + Send>;
+
+struct Lazy {
+    /// None once the call has started.
+    start: Mutex<Option<Start>>,
+    view: Box<Object<CallView>>,
 }
 
 impl Handle for etcd_future {
@@ -91,7 +102,13 @@ impl FutureHandle {
     ) -> FutureHandle {
         let callbacks = owner.client.callbacks().clone();
         let after = after.map(|after| Mutex::new(Some(after)));
-        FutureHandle { kind, call, after, owner: Some(owner), callbacks, process: process::id() }
+        FutureHandle { kind, call, after, lazy: None, owner: Some(owner), callbacks, process: process::id() }
+    }
+
+    /// Leaves the start of the call to the first use of the future.
+    pub(crate) fn lazy(mut self, trace: Arc<Trace>, start: Start) -> FutureHandle {
+        self.lazy = Some(Box::new(Lazy { start: Mutex::new(Some(start)), view: CallView::of(trace) }));
+        self
     }
 
     /// A completed future for a call that failed to start.
@@ -102,6 +119,7 @@ impl FutureHandle {
             kind,
             call,
             after: None,
+            lazy: None,
             owner: None,
             callbacks: CallbackThread::transient(),
             process: process::id(),
@@ -119,8 +137,33 @@ impl FutureHandle {
         }
     }
 
+    fn start_if_lazy(&self) {
+        let start = self.lazy.as_ref().and_then(|lazy| lazy.start.lock().take());
+        if let Some((start, owner)) = start.zip(self.owner.as_ref())
+            && let Err(error) = start(owner, &self.call)
+        {
+            self.call.result.complete(Err(error));
+        }
+    }
+
+    /// The call of a lazy future, with its end if that has come.
+    pub(crate) fn view(&self) -> Option<&Object<CallView>> {
+        let lazy = self.lazy.as_ref().filter(|_| !self.is_inherited())?;
+        if let Some(error) = self.call.result.peek(|result| result.as_ref().err().cloned()) {
+            self.end_view(error.as_ref());
+        }
+        Some(&lazy.view)
+    }
+
+    fn end_view(&self, error: Option<&Error>) {
+        if let Some((lazy, owner)) = self.lazy.as_ref().zip(self.owner.as_ref()) {
+            lazy.view.value().finish(error.map(|error| owner.redact(error.clone())));
+        }
+    }
+
     fn wait(&self, poll_timeout: PollTimeout) -> Result<()> {
         self.reject_if_inherited()?;
+        self.start_if_lazy();
         let is_ready = match poll_timeout {
             _ if self.call.result.is_ready() => true,
             PollTimeout::Zero => false,
@@ -143,6 +186,7 @@ impl FutureHandle {
         }
         match self.call.result.take() {
             Taken::Result(result) => {
+                self.end_view(result.as_ref().err());
                 self.end_hook(result.as_ref().err());
                 result
             }
@@ -159,9 +203,12 @@ impl FutureHandle {
     }
 }
 
-/// A hook also hears the end of a call whose result nobody takes.
+/// A call whose result nobody takes also runs, and its hook hears the end.
 impl Drop for FutureHandle {
     fn drop(&mut self) {
+        if self.lazy.is_some() && !self.is_inherited() {
+            self.start_if_lazy();
+        }
         if self.after.is_some()
             && let Err(untaken) = self.take_value(None)
             && !self.is_inherited()
@@ -271,6 +318,7 @@ pub unsafe extern "C" fn etcd_future_on_ready(
             place.push(job);
             std::mem::drop(reserved);
         }));
+        future.start_if_lazy();
         registered.map_err(|AlreadyRegistered| Error::new(Status::Busy, "the future has a callback"))
     })
 }

@@ -8,6 +8,7 @@
 
 pub(crate) mod builder;
 pub(crate) mod call;
+pub mod call_view;
 pub(crate) mod client_handle;
 pub mod context;
 pub mod error;

@@ -1,47 +1,24 @@
 //! The hook around each call, and what it can read and set.
 
 use std::cell::Cell;
-use std::ffi::{CString, c_char, c_void};
+use std::ffi::{c_char, c_int, c_void};
 use std::ptr;
-use std::sync::atomic::{AtomicPtr, Ordering};
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use super::config::etcd_config;
-use crate::capi::border::error::{ErrorText, etcd_error};
+use crate::capi::border::call_view::{CallEnd, CallView, etcd_call};
+use crate::capi::border::error::etcd_error;
+use crate::capi::border::future::etcd_future;
 use crate::capi::border::guard;
 use crate::capi::border::queue::{UserData, etcd_drop_fn};
 use crate::capi::status::etcd_status;
 use crate::cluster::trace::{AfterCall, Hook, Trace};
 use crate::common::error::Error;
 use crate::common::status::Status;
-use crate::ffi::handle::{Handle, Object};
+use crate::ffi::handle::Object;
 use crate::ffi::{handle, strings};
 use crate::rt::callback;
-
-/// One call, as its hook sees it. Both functions of the hook get the same pointer, which is valid only while they run.
-/// Every accessor accepts NULL and then returns NULL or 0.
-pub struct etcd_call {
-    _opaque: [u8; 0],
-}
-
-pub struct CallView {
-    trace: Arc<Trace>,
-    data: AtomicPtr<c_void>,
-    /// Set when the call has ended.
-    end: OnceLock<CallEnd>,
-}
-
-struct CallEnd {
-    status: Status,
-    endpoint: Option<CString>,
-    error: Option<Object<ErrorText>>,
-}
-
-impl Handle for etcd_call {
-    type Value = CallView;
-    type Storage = handle::Embedded;
-    const TAG: u64 = 0x6563_616c_6c76_6965;
-}
 
 /// Runs before or after a call. It may start asynchronous calls, which get no hook. Blocking calls return
 /// ETCD_ERR_WOULD_DEADLOCK. It must not throw or longjmp.
@@ -81,15 +58,11 @@ fn hook(before: etcd_hook_fn, after: etcd_hook_fn, user_data: Arc<UserData>) -> 
         if IS_IN_HOOK.get() {
             return Box::new(|_| ());
         }
-        let view = CallView { trace: trace.clone(), data: AtomicPtr::default(), end: OnceLock::new() };
-        let (call, user_data) = (Box::new(Object::borrowed::<etcd_call>(view)), user_data.clone());
+        let call = CallView::of(trace.clone());
+        let user_data = user_data.clone();
         invoke(before, &user_data, &call);
         Box::new(move |error: Option<Error>| {
-            call.value().end.get_or_init(|| CallEnd {
-                status: error.as_ref().map_or(Status::Ok, Error::status),
-                endpoint: call.value().trace.endpoint().map(|url| strings::c_string(&url)),
-                error: error.map(|error| Object::borrowed::<etcd_error>(ErrorText::new(error))),
-            });
+            call.value().finish(error);
             invoke(after, &user_data, &call);
         })
     })
@@ -101,6 +74,32 @@ fn invoke(function: etcd_hook_fn, user_data: &UserData, call: &Object<CallView>)
     // SAFETY: the application registered the function with this user data, and the object outlives the call.
     callback::inside(|| unsafe { function(user_data.pointer(), handle::inside::<etcd_call>(call).cast_mut()) });
     IS_IN_HOOK.set(was_in_hook);
+}
+
+/// Makes the futures of a client lazy if `on` is nonzero. This is for a language whose code must not run inside a
+/// callback of C: it runs its hook between the `_async` function and the wait, and again when the call has ended, with
+/// etcd_future_call.
+///
+/// A lazy future's call starts at the first etcd_future_wait, even one of 0 ms, at etcd_future_on_ready, or at
+/// etcd_future_free. Its timeout counts from the `_async` function. Only the calls that would get the hook of
+/// etcd_config_set_hook are lazy. The default is off.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_lazy_futures(config: *mut etcd_config, on: c_int) -> etcd_status {
+    guard::set(config, |config| config.has_lazy_futures = on != 0)
+}
+
+/// Returns the call of a lazy future, which is borrowed from it. It shows the end of the call if that has come before
+/// this function, or when the result has been taken. Returns NULL if the future is not lazy, is NULL, or was inherited
+/// through fork. May be called from any thread.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_future_call(future: *const etcd_future) -> *mut etcd_call {
+    let future = handle::borrow(future);
+    guard::infallible(ptr::null_mut(), || match future.and_then(|future| future.view()) {
+        Some(view) => handle::inside::<etcd_call>(view).cast_mut(),
+        None => ptr::null_mut(),
+    })
 }
 
 unsafe fn end<'a>(call: *const etcd_call) -> Option<&'a CallEnd> {

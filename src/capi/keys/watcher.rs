@@ -270,7 +270,7 @@ pub unsafe extern "C" fn etcd_watcher_next_async(
     watcher: *mut etcd_watcher,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::new_future(Kind::Response, watcher, context, |_, watcher, context| Ok((watcher.start_next(context)?, None)))
+    call::new_future(Kind::Response, watcher, context, |_, watcher, context| watcher.start_next(context))
 }
 
 /// Stops the watch permanently. An etcd_watcher_next waiting on another thread returns ETCD_ERR_CLOSED immediately, as

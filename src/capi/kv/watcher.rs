@@ -173,7 +173,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_next_async(
     watcher: *mut etcd_kv_watcher,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::new_future(Kind::KvEvents, watcher, context, |_, watcher, context| Ok((watcher.start_next(context)?, None)))
+    call::new_future(Kind::KvEvents, watcher, context, |_, watcher, context| watcher.start_next(context))
 }
 
 /// Starts the watch and calls `fn` with user_data for each batch and error, in order and never concurrently. It runs

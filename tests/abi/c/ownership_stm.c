@@ -256,6 +256,63 @@ static void test_hook_of_blocking_calls(void)
     expect_story("(kv_delete)", "a hook that makes calls");
 }
 
+static bool key_exists(etcd_client *reader)
+{
+    etcd_kv_response *found = NULL;
+    FINE(etcd_kv_get(reader, NULL, key, ETCD_STRLEN, NULL, &found, &error));
+    bool exists = etcd_kv_response_count(found) == 1;
+    etcd_kv_response_free(found);
+    return exists;
+}
+
+static void test_lazy_futures(void)
+{
+    etcd_config *config = etcd_config_new();
+    etcd_client *lazy = NULL;
+    FINE(etcd_config_add_endpoint(config, getenv("ETCD_ENDPOINTS")));
+    FINE(etcd_config_set_request_timeout_ms(config, 60000));
+    FINE(etcd_config_set_lazy_futures(config, 1));
+    FINE(etcd_client_new(config, &lazy, &error));
+    etcd_config_free(config);
+    FINE(etcd_kv_delete(lazy, NULL, key, ETCD_STRLEN, NULL, NULL, &error));
+
+    etcd_future *put = etcd_kv_put_async(lazy, NULL, key, ETCD_STRLEN, "1", 1, NULL);
+    etcd_call *call = etcd_future_call(put);
+    CHECK_TEXT("kv_put", etcd_call_operation(call), "a lazy future names its call");
+    CHECK(!key_exists(lazy) && etcd_call_attempts(call) == 0, "which has not started");
+    FINE(etcd_future_wait(put, -1));
+    HARMLESS(etcd_future_call(put) == call);
+    CHECK(etcd_call_status(call) == ETCD_OK && etcd_call_attempts(call) >= 1 && etcd_call_endpoint(call), "the end shows without a take");
+    CHECK(key_exists(lazy), "a wait starts the call");
+    etcd_future_free(put);
+
+    etcd_future_free(etcd_kv_delete_async(lazy, NULL, key, ETCD_STRLEN, NULL));
+    int64_t deadline = now_ms() + PATIENCE_MS;
+    while (key_exists(lazy) && now_ms() < deadline) continue;
+    CHECK(!key_exists(lazy), "and so does a free");
+
+    etcd_queue *queue = etcd_queue_new();
+    etcd_future *get = etcd_kv_get_async(lazy, NULL, key, ETCD_STRLEN, NULL);
+    FINE(etcd_future_on_ready(get, queue, on_ready, NULL, NULL));
+    HARMLESS(etcd_queue_poll(queue, 60000, 0) == 1);
+    expect_story("callback ", "a lazy future with a callback");
+    etcd_future_free(get);
+    etcd_queue_free(queue);
+
+    etcd_future *invalid = etcd_kv_get_async(lazy, NULL, NULL, 1, NULL);
+    CHECK(etcd_future_call(invalid) == NULL && etcd_future_is_ready(invalid), "a call with an invalid argument has no hook");
+    etcd_future_free(invalid);
+
+    etcd_future *late = etcd_kv_put_async(lazy, NULL, key, ETCD_STRLEN, "1", 1, NULL);
+    call = etcd_future_call(late);
+    FINE(etcd_client_close(lazy, 60000, &error));
+    etcd_client_free(lazy);
+    FINE(etcd_future_wait(late, 0));
+    HARMLESS(etcd_future_take(late, NULL) == ETCD_ERR_CLOSED);
+    CHECK(etcd_error_status(etcd_call_error(call)) == ETCD_ERR_CLOSED, "a call that starts after the close is refused");
+    etcd_future_free(late);
+}
+
 static void test_drops(void)
 {
     etcd_config *config = etcd_config_new();
@@ -296,6 +353,7 @@ int main(void)
     test_transact();
     test_steps();
     test_hook();
+    test_lazy_futures();
     test_drops();
     FINE(etcd_client_close(client, 60000, &error));
     etcd_client_free(client);

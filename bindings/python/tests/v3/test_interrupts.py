@@ -193,10 +193,6 @@ class Scenarios:
     def test_a_call_of_the_keys_api(self):
         self.calls(lambda client: client.keys.get(self.key, timeout=WAIT))
 
-    def test_a_call_on_a_thread(self):
-        with tempfile.TemporaryDirectory() as folder:
-            self.calls(lambda client: client.maintenance.snapshot(endpoints().split(",")[0], folder + "/db"))
-
     def test_a_call_with_a_hook(self):
         self.calls(lambda client: client.kv.get("a"), hook=lambda call: lambda call: None)
 
@@ -243,6 +239,23 @@ class Scenarios:
             await done(session.close())
 
         self.run_scenario(scenario)
+
+    def test_a_close_with_a_hook(self):
+        """Its future is lazy, so the lease stays for as long as anything keeps that future without starting it."""
+
+        async def prepare():
+            sessions[:] = [await done(self.subject.session(TTL))]
+            self.kv.put("held", "", lease=sessions[0].lease)
+
+        async def check():
+            with suppress(LeaseLost):
+                await done(sessions.pop().close())
+            await self.nothing_is_held()
+
+        sessions = []
+        self.run_scenario(
+            lambda: self.interrupt_everywhere(lambda: done(sessions[0].close()), check, prepare, every=1), hook=lambda _: None
+        )
 
     def test_a_release(self):
         """The lock is held or says that it is not, and then a second release does what the first has left."""

@@ -21,6 +21,9 @@ module EtcdClient
     # For a call that holds something in etcd: see PendingCall#start.
     def sheltered = Calls.new(@connection, @default_timeout, @hook, @object, sheltered: true)
 
+    # For a call that releases something in etcd. With a hook its future is lazy, and would never start if it were lost.
+    def releasing = @hook ? sheltered : self
+
     # A Context with the limits that a call with these arguments has.
     def limit(timeout, context) = Context.new(context, timeout: timeout || (@default_timeout unless context))
 
@@ -45,7 +48,7 @@ module EtcdClient
     # The same for a call of the client without limits, which the block makes.
     def finish_directly(result)
       client = @object.checked.contents.pointer
-      return with_call(result) { |call| call.start(false) { yield client } && call.value } if @hook || Fiber.scheduler
+      return with_call(result) { |call| call.start(false) { yield client }.value } if @hook || Fiber.scheduler
 
       call = PendingCall.new(result, nil)
       Interrupts.ensuring(-> { call.discard }) { call.fill { yield client } && call.value }

@@ -11,7 +11,7 @@ module EtcdClient
       # The Handle of an etcd_config. A setting that is nil counts as left out.
       def build(endpoints, hook, settings)
         config = Handle.of(:etcd_config_free, "settings") { Native.etcd_config_new }
-        Trace.install(config) if hook
+        Error.check(Native.etcd_config_set_lazy_futures(config, 1)) if hook
         given = settings.except(FROM_ENV).transform_keys { |keyword| name_of(keyword) }
         set_endpoints(config, endpoints, given.delete(:endpoints))
         given.compact.each { |name, value| set(config, name, value) }

@@ -391,6 +391,8 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_config_set_log_on_queue: [%i[pointer int32 pointer pointer pointer pointer], :int32],
     etcd_config_set_log_language: [%i[pointer int32], :int32],
     etcd_config_set_hook: [%i[pointer pointer pointer pointer pointer], :int32],
+    etcd_config_set_lazy_futures: [%i[pointer int], :int32],
+    etcd_future_call: [[:pointer], :pointer],
     etcd_call_operation: [[:pointer], :string],
     etcd_call_endpoint: [[:pointer], :string],
     etcd_call_attempts: [[:pointer], :int64],

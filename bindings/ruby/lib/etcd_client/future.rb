@@ -31,6 +31,7 @@ module EtcdClient
 
     # Frees the result without waiting for the garbage collector. A call that still runs goes on, and `value` gives nil.
     def free
+      unless_freed(nil) { @call.note_end }
       @pointer.free
     ensure
       @call.end_hook
@@ -46,6 +47,7 @@ module EtcdClient
         next unless @outcome.empty?
 
         Interrupts.deferred { @call.take }
+        @call.note_end
         @outcome.replace(@call.succeeded? ? [@call.read, nil] : [nil, @call.error])
       end
       @pointer.free

@@ -68,7 +68,7 @@ module EtcdClient
     def close_once(timeout, context)
       refused = false
       Interrupts.ensuring(-> { give_up unless refused }) do
-        @calls.finish(Result::NOTHING, self.class::CLOSE, timeout: timeout, context: context)
+        @calls.releasing.finish(Result::NOTHING, self.class::CLOSE, timeout: timeout, context: context)
         forget
       rescue Error, TypeError => e
         refused = e.is_a?(InvalidArgument) || e.is_a?(TypeError)

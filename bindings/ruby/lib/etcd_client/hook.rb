@@ -29,17 +29,11 @@ module EtcdClient
     def copy_end(pointer)
       @endpoint = Native.etcd_call_endpoint(pointer)
       @attempts = Native.etcd_call_attempts(pointer)
+      status = Native.etcd_call_status(pointer)
       error = Native.etcd_call_error(pointer)
-      @error = Error.copy_of(error) if error
+      @error = error ? Error.copy_of(error) : Error.of_status(status) unless status.zero?
       # Last, because it tells other threads that the call has ended.
-      @status = Native.etcd_call_status(pointer)
-    end
-
-    def end_unseen
-      return if @status
-
-      @error = Error.of_status(Constants::ERR_NOT_READY)
-      @status = @error.status
+      @status = status
     end
   end
 

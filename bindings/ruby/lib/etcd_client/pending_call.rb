@@ -14,9 +14,13 @@ module EtcdClient
 
     # The block calls the asynchronous C function. `sheltered` is for a call that would hold something in etcd if its future were lost.
     def start(sheltered, &function)
-      return @trace.start { fill(&function) } if @trace
-
       sheltered ? Worker.sheltered { fill(&function) } : fill(&function)
+      if @trace
+        @trace.announce(@pointer)
+        # This starts the call of a lazy future.
+        Native.etcd_future_wait(@pointer, 0)
+      end
+      self
     end
 
     def ready? = Native.etcd_future_wait(@pointer, 0) != Future::NOT_READY
@@ -43,9 +47,11 @@ module EtcdClient
 
     # Moves the result of a call that has ended out of the future.
     def take
-      return if @status
+      # An interrupt may have come between an earlier take and the assignment of its status. A second take would clear the places.
+      return if @status || (@taking && (@status = status_of_earlier_take))
 
-      @trace ? @trace.ending { take_now } : take_now
+      @taking = true
+      @status = @object ? @result.take_into(@object, @pointer, @error.place) : take_numbers
     end
 
     def read = @object ? @result.read.call(@object.pointer) : @result.read.call(*@numbers)
@@ -64,32 +70,28 @@ module EtcdClient
         Native.etcd_future_wait(@pointer, -1)
         take
       end
+      note_end if @trace
       salvage&.call(self)
       free
     end
 
     # A call that still runs goes on.
     def free
-      @trace&.running? ? @trace.leaving { super() } : super
+      super
       @error.free unless @status == Constants::OK
       @object&.free unless @result.outlives_call?
     end
 
     # For a finalizer, which cannot run a hook.
-    def collect = @trace&.unfinished? ? Trace.abandon(self) : free
+    def collect = @trace&.unfinished? ? Trace::ABANDONED << self : free
 
-    # Runs the second half of the hook, once, if the call has ended.
+    # Keeps for the hook what `free` would lose.
+    def note_end = @pointer && @trace&.note_end(@pointer)
+
+    # Runs the second half of the hook, once, if the end has been noted.
     def end_hook = @trace&.finish
 
     private
-
-    # An interrupt may have come between an earlier take and the assignment of its status. A second take would clear the places.
-    def take_now
-      return if @taking && (@status = status_of_earlier_take)
-
-      @taking = true
-      @status = @object ? @result.take_into(@object, @pointer, @error.place) : take_numbers
-    end
 
     def status_of_earlier_take
       return Native.etcd_error_status(@error) if @error.pointer

@@ -10,11 +10,9 @@ module EtcdClient
         new(limit, on_report).run { |worker| yield limit.pointer, worker }
       end
 
-      # The same for a function that does not wait. Other fibers do not run meanwhile, or each of them could start a thread.
-      def briefly(on_report = nil, &work) = new(nil, on_report).run(&work)
-
       # Runs a short step that not even a signal's handler may cut short. Ruby runs those on the main thread.
-      def sheltered(&step) = Thread.current == Thread.main ? briefly(&step) : Interrupts.deferred(&step)
+      # Other fibers do not run meanwhile, or each of them could start a thread.
+      def sheltered(&step) = Thread.current == Thread.main ? new(nil, nil).run(&step) : Interrupts.deferred(&step)
 
       # Whether a fiber scheduler has other fibers to run while this one waits. It can do so only in a wait of Ruby's own.
       def scheduled? = Fiber.scheduler && !Fiber.blocking?
@@ -29,9 +27,8 @@ module EtcdClient
     def initialize(limit, on_report)
       @limit = limit
       @on_report = on_report
-      @caller = Thread.current
       @reports = Queue.new
-      @answers = Queue.new
+      @abandoned = false
       @thread = @value = @failure = nil
     end
 
@@ -48,14 +45,8 @@ module EtcdClient
       @value
     end
 
-    # Passes values to `on_report`. With `wait`, it returns when that has returned, or the caller has left.
-    def report(*values, wait: false)
-      # While Ruby exits there is no worker, and nobody to hand over to.
-      return if Thread.current == @caller
-
-      @reports << [values, wait]
-      @answers.pop if wait
-    end
+    # Passes values to `on_report`.
+    def report(*values) = @reports << values
 
     private
 
@@ -63,7 +54,7 @@ module EtcdClient
       Thread.new do
         # The thread notes itself, because a signal may keep the caller from getting the result of Thread.new.
         @thread = Thread.current
-        perform(work) unless @answers.closed?
+        perform(work) unless @abandoned
       end
     rescue ThreadError
       # Ruby starts no thread while it exits, but the blocks that it ends then still release their locks.
@@ -79,16 +70,14 @@ module EtcdClient
     end
 
     def pass_reports
-      while (report = @limit ? @reports.pop : alone { @reports.pop })
-        values, wait = report
+      while (values = @limit ? @reports.pop : alone { @reports.pop })
         @on_report.call(*values)
-        @answers << true if wait
       end
     end
 
     def finish
       @limit&.cancel
-      @answers.close
+      @abandoned = true
       @thread&.join
     end
 

@@ -52,6 +52,8 @@ module Ledger
   end
 
   HEADER.scan(/^ETCD_API\s+([^(;]*?)(etcd_\w+)\(([^;]*)\);/) do |result, name, parameters|
+    next if name == "etcd_future_call" # its result is borrowed
+
     outputs = parameters.split(",").each_with_index.filter_map { |parameter, index| index if parameter.include?("**") }
     if name.end_with?("_free") then count_frees(name.to_sym)
     elsif result.match?(/\Astruct \w+ \*/) then count_result(name.to_sym)

@@ -4,6 +4,7 @@ use std::ffi::c_void;
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread::{self, ThreadId};
 
+use ::etcd_client::capi::border::call_view::etcd_call;
 use ::etcd_client::capi::client::hook::*;
 
 use crate::{Config, c, text};
