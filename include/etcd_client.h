@@ -4579,7 +4579,7 @@ ETCD_API const struct etcd_node *etcd_response_node(const struct etcd_response *
 ETCD_API const struct etcd_node *etcd_response_prev_node(const struct etcd_response *response);
 
 /**
- * Returns the whole response as JSON, for languages in which one call per field is expensive. It has etcd's fields
+ * Returns the whole response as JSON, for programs that print it or pass it on. It has etcd's fields
  * (action, node, prevNode), plus index, clusterID and, if etcd_response_more_follow is true, moreFollow. If a key or
  * value is not UTF-8, "key" or "value" has U+FFFD in place of the invalid bytes, and an additional "keyBase64" or
  * "valueBase64" has the exact bytes. A node has ttlIsGuessed if etcd_node_ttl_is_guessed is true.
@@ -4588,6 +4588,25 @@ ETCD_API const struct etcd_node *etcd_response_prev_node(const struct etcd_respo
  * response. Returns NULL if response is NULL or when out of memory.
  */
 ETCD_API const char *etcd_response_json(const struct etcd_response *response, size_t *len);
+
+/**
+ * Returns the whole response in one block, for languages in which each call is expensive. The block is built at the
+ * first call, is borrowed from the response, and is aligned for int64_t. `len` may be NULL, and receives its size in
+ * bytes. Returns NULL if response is NULL or there is no memory for the block. May be called from any thread.
+ *
+ * The block begins with eight int64_t in the machine's byte order: length of the action's name, length of the cluster
+ * id, index, etcd_response_more_follow, etcd_response_was_resent, number of nodes, position of the node, position of
+ * the previous node. Positions count the nodes of the block from 0, and are -1 for a node that the response lacks.
+ *
+ * Ten int64_t follow for each node: key length, value length, created index, modified index, flags, TTL, seconds and
+ * nanoseconds of the expiration, position of the first child, number of children. The flags are the sum of 1 for a
+ * directory, 2 if there is an expiration, and 4 if the TTL is guessed. The children of a directory are adjacent, and
+ * come before it. Read the indexes as uint64_t.
+ *
+ * After all these numbers come the bytes, without separators: the action's name, the cluster id, and then key, value,
+ * key, value.
+ */
+ETCD_API const char *etcd_response_packed(const struct etcd_response *response, size_t *len);
 
 /**
  * Returns a new handle to the same response, without copying the data. Free each handle separately. Returns NULL if
@@ -5072,6 +5091,23 @@ etcd_status etcd_watcher_next(struct etcd_watcher *watcher,
                               const struct etcd_context *context,
                               struct etcd_response **response,
                               struct etcd_error **error);
+
+/**
+ * Takes the next event if it has already arrived, and never waits. It serves languages in which a wait that can be
+ * interrupted costs more than the event. `context` and `response` are as for etcd_watcher_next. May be called from any
+ * thread and inside callbacks.
+ *
+ * After any status but ETCD_OK, call etcd_watcher_next or etcd_watcher_next_async. Only those report a failure of the
+ * watch, and this function keeps no event or error from them.
+ *
+ * ETCD_ERR_NOT_READY: no event is buffered.
+ * The other statuses are those of etcd_watcher_next for its arguments, an ended context, a watch that has ended,
+ * another reader or a lack of memory.
+ */
+ETCD_API
+etcd_status etcd_watcher_try_next(struct etcd_watcher *watcher,
+                                  const struct etcd_context *context,
+                                  struct etcd_response **response);
 
 /**
  * Starts etcd_watcher_next asynchronously; see etcd_keys_get_async. A NULL context means no time limit.

@@ -149,7 +149,7 @@ impl Response {
         self.prev_node.as_ref()
     }
 
-    /// The children of all directories.
+    /// The children of all directories. Each comes after its own children.
     pub fn nodes(&self) -> &[Node] {
         &self.nodes
     }

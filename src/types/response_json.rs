@@ -1,4 +1,4 @@
-//! Serializes a response as JSON, for languages in which one foreign call per field is expensive.
+//! Serializes a response as JSON, for programs that print it or pass it on.
 
 use std::io;
 use std::io::Write;

@@ -204,10 +204,9 @@ fn unescape(mut rest: &str, mut append: impl FnMut(Piece<'_>) -> Result<()>) -> 
 
 /// Unescapes the start of `escaped`, and returns the rest too. None for half of a surrogate pair.
 fn unescape_piece(escaped: &str) -> Option<(String, &str)> {
+    let longest = (0..=MAX_PIECE_LEN.min(escaped.len())).rev().find_map(|length| escaped.get(..length))?;
     // The piece ends before a real U+FFFD, so that each one in the result stems from an escape.
-    let replacement =
-        escaped.as_bytes().windows(3).take(MAX_PIECE_LEN).position(|bytes| bytes == "\u{fffd}".as_bytes());
-    let limit = replacement.unwrap_or(escaped.len().min(MAX_PIECE_LEN));
+    let limit = longest.find(char::REPLACEMENT_CHARACTER).unwrap_or(longest.len());
     // serde_json refuses a piece that ends within an escape, so a shorter one is tried.
     (1..=limit).rev().take(MAX_ESCAPE_LEN).find_map(|length| {
         let (piece, rest) = escaped.split_at_checked(length)?;

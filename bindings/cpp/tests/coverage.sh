@@ -4,8 +4,10 @@ set -euo pipefail
 cd "$1"
 
 # What C++ does not need. The packed accessors save calls across a foreign function interface; here they would only add a copy.
-c_only='etcd_kv_response_packed|etcd_kv_events_packed'
+c_only='etcd_response_packed|etcd_kv_response_packed|etcd_kv_events_packed'
 c_only+='|etcd_mirror_value|ETCD_MIRROR_MISSING|ETCD_MIRROR_FAILED'
+# It serves packages that need a future for each wait.
+c_only+='|etcd_watcher_try_next'
 # Their advice names C functions.
 c_only+='|etcd_error_message|etcd_error_detail'
 # It serves packages that give each call a context of their own.

@@ -11,7 +11,7 @@ import (
 // The functions that the package does not call, without "etcd_", by reason.
 var notCalled = map[string]string{
 	"Go's poller waits for the queue": "future_wait queue_handle queue_run_pending",
-	"results are copied":              "response_clone response_json kv_response_clone kv_events_clone",
+	"results are copied":              "response_clone response_json response_packed kv_response_clone kv_events_clone",
 	"errors.Is does it":               "error_is_key_not_found error_is_canceled error_is_deadline error_is_cluster",
 	"Error.Endpoints has it":          "error_detail error_detail_in",
 	"its advice names C functions":    "error_message",
@@ -20,7 +20,7 @@ var notCalled = map[string]string{
 	"lazy futures do it":              "config_set_hook call_set_data call_data call_status call_error",
 	"Response.Action has the name":    "response_action",
 	"StartAutoSync does it":           "client_auto_sync",
-	"watchers use futures":            "watcher_start kv_watcher_start",
+	"watchers use futures":            "watcher_start kv_watcher_start watcher_try_next",
 	"Stop frees the watcher":          "watcher_stop kv_watcher_stop",
 	"Transact runs the loop in Go":    "kv_update kv_transact kv_change_put kv_change_delete",
 	"the forms with flags do it":      "lock_acquire lock_try client_lock client_try_lock",

@@ -15,7 +15,7 @@ from typing import Any
 from ._handle import Function
 
 _NUMBER_SIZE = 8
-_Memory: Any = c_char * sys.maxsize  # slicing it is a copy without a foreign call
+Memory: Any = c_char * sys.maxsize  # slicing it is a copy without a foreign call
 
 
 def decoded(content: bytes) -> str:
@@ -28,7 +28,7 @@ def copy_block(packed: Function, handle: object, count: int) -> bytes:
     address = packed(handle, byref(size))
     if not address:
         raise MemoryError(f"no memory to copy {count} key-values")
-    block: bytes = _Memory.from_address(address)[: size.value]
+    block: bytes = Memory.from_address(address)[: size.value]
     return block
 
 

@@ -41,6 +41,17 @@ class Undelivered(Generic[T]):
                 self._places.pop(key, None)
         return bool(place)
 
+    def try_receive(self, function: Function, source: Handle, context: Handle | None) -> bool:
+        """As `receive`, for a function that leaves its errors to the next call."""
+        key = next(self._keys)
+        place = self._kind()
+        try:
+            self._places[key] = place
+            return not function(source, context, byref(place))
+        finally:
+            if not place:
+                self._places.pop(key, None)
+
     def deliver(self, fetch: Callable[[], object]) -> T:
         """Returns the oldest result. `fetch` has to `receive` one, or to raise."""
         while True:

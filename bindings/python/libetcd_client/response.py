@@ -1,17 +1,13 @@
 """The answer to a call about keys, or an event of a watch."""
 from __future__ import annotations
 
-import base64
-import json
-import re
-from ctypes import byref, c_int32, c_int64
 from dataclasses import dataclass, fields
-from datetime import datetime, timezone
+from datetime import datetime
 from typing import Any, Iterable, Iterator, Optional, Union
 
-from ._handle import Handle, bytes_of
-from ._library import lib
+from ._handle import Handle
 from ._packed import decoded
+from ._packed_nodes import unpack
 
 
 @dataclass(frozen=True)
@@ -37,7 +33,8 @@ class Node:
     @property
     def value_bytes(self) -> bytes:
         """The value as it is in etcd."""
-        return self.value.encode("utf-8", "surrogateescape")
+        binary: Optional[bytes] = vars(self).get("_binary")
+        return self.value.encode("utf-8", "surrogateescape") if binary is None else binary
 
     # A tree may have 4,095 levels, which is too many for the recursive methods that a dataclass would get.
 
@@ -63,6 +60,19 @@ class Node:
     def __reduce_ex__(self, protocol: Any) -> Any:
         return (_tree, (list(_rows(self)),)) if type(self) is Node and self.nodes else super().__reduce_ex__(protocol)
 
+
+class _DecodedOnUse:
+    """Stands in for `value` in a node that has only `_binary`. Decoding such bytes takes ten times as long as getting them."""
+
+    def __get__(self, node: Optional[Node], _kind: type) -> Any:
+        if node is None:
+            return self
+        value = vars(node)["value"] = decoded(vars(node)["_binary"])
+        return value
+
+
+# Not in the class, where it would be the default of the field.
+setattr(Node, "value", _DecodedOnUse())
 
 #: The fields of a node, with the number of its children in place of them
 _Row = tuple[str, str, bool, int, int, int, Optional[datetime], int, bool]
@@ -110,87 +120,33 @@ class Response:
 
 
 def copy_of(handle: Handle) -> Response:
-    """A copy of an etcd_response, which stays the caller's. It comes as JSON, because calls of C are slow."""
-    try:
-        document: dict[str, Any] = json.loads(bytes_of(lib.etcd_response_json, handle))
-        node, prev_node = _node(document.get("node")), _node(document.get("prevNode"))
-    except RecursionError:
-        return _deep_copy_of(handle)
-    return Response(
-        action=document["action"],
-        index=document.get("index", 0),
-        cluster_id=document.get("clusterID", ""),
-        node=node,
-        prev_node=prev_node,
-        more_follow=document.get("moreFollow", False),
-        was_resent=lib.etcd_response_was_resent(handle),
-    )
+    """A copy of an etcd_response, which stays the caller's."""
+    response = object.__new__(Response)
+    response.__dict__.update(unpack(handle, _node))
+    return response
 
 
-def _deep_copy_of(handle: Handle) -> Response:
-    """For a listing with more levels than Python's parser of JSON can read."""
-    node, prev_node = lib.etcd_response_node(handle), lib.etcd_response_prev_node(handle)
-    return Response(
-        action=lib.etcd_response_action_name(handle).decode(),
-        index=lib.etcd_response_index(handle),
-        cluster_id=lib.etcd_response_cluster_id(handle).decode(),
-        node=_tree(_rows_in_library(node)) if node else None,
-        prev_node=_tree(_rows_in_library(prev_node)) if prev_node else None,
-        more_follow=lib.etcd_response_more_follow(handle),
-        was_resent=lib.etcd_response_was_resent(handle),
-    )
-
-
-def _rows_in_library(root: int) -> Iterator[_Row]:
-    pending = [root]
-    while pending:
-        node, seconds, nanoseconds, expiration = pending.pop(), c_int64(), c_int32(), None
-        if lib.etcd_node_expiration(node, byref(seconds), byref(nanoseconds)):
-            expiration = datetime.fromtimestamp(seconds.value, timezone.utc).replace(microsecond=nanoseconds.value // 1000)
-        count = lib.etcd_node_child_count(node)
-        yield (
-            decoded(bytes_of(lib.etcd_node_key, node)),
-            decoded(bytes_of(lib.etcd_node_value, node)),
-            lib.etcd_node_is_dir(node),
-            lib.etcd_node_created_index(node),
-            lib.etcd_node_modified_index(node),
-            lib.etcd_node_ttl(node),
-            expiration,
-            count,
-            lib.etcd_node_ttl_is_guessed(node),
-        )
-        pending += [lib.etcd_node_child(node, index) for index in range(count)]
-
-
-def _node(document: Optional[dict[str, Any]]) -> Optional[Node]:
-    return None if document is None else _present(document)
-
-
-def _present(document: dict[str, Any]) -> Node:
-    return Node(
-        key=_text(document, "key"),
-        value=_text(document, "value"),
-        is_dir=document.get("dir", False),
-        created_index=document.get("createdIndex", 0),
-        modified_index=document.get("modifiedIndex", 0),
-        ttl=document.get("ttl", 0),
-        expiration=_time(document.get("expiration")),
-        nodes=tuple(_present(child) for child in document.get("nodes") or ()),
-        ttl_is_guessed=document.get("ttlIsGuessed", False),
-    )
-
-
-def _text(document: dict[str, Any], name: str) -> str:
-    binary = document.get(f"{name}Base64")
-    if binary is None:
-        return str(document.get(name, ""))
-    return base64.b64decode(binary).decode("utf-8", "surrogateescape")
-
-
-def _time(text: Optional[str]) -> Optional[datetime]:
-    """RFC 3339 in UTC, of whose nanoseconds datetime holds the first six digits."""
-    if not text:
-        return None
-    seconds, fraction = re.fullmatch(r"([^.Z]+)(?:\.(\d+))?Z", text).groups("0")  # type: ignore[union-attr]
-    moment = datetime.fromisoformat(seconds).replace(tzinfo=timezone.utc)  # strptime imports, which fails at exit
-    return moment.replace(microsecond=int(fraction[:6].ljust(6, "0")))
+def _node(
+    key: str,
+    value: Union[str, bytes],
+    is_dir: bool,
+    created_index: int,
+    modified_index: int,
+    ttl: int,
+    expiration: Optional[datetime],
+    nodes: tuple[Node, ...],
+    ttl_is_guessed: bool,
+) -> Node:
+    """The constructor of a frozen dataclass takes three times as long."""
+    node = object.__new__(Node)
+    own = node.__dict__
+    own["key"] = key
+    own["value" if type(value) is str else "_binary"] = value
+    own["is_dir"] = is_dir
+    own["created_index"] = created_index
+    own["modified_index"] = modified_index
+    own["ttl"] = ttl
+    own["expiration"] = expiration
+    own["nodes"] = nodes
+    own["ttl_is_guessed"] = ttl_is_guessed
+    return node

@@ -11,7 +11,7 @@ from ._calls import Call, Core, Owned, awaitable, blocking
 from ._changes import step, step_async, through_outages, through_outages_async, within_a_moment
 from ._handle import Handle, allocated
 from ._invoke import obtain
-from ._library import freed_by, lib
+from ._library import freed_by, lib, quick_lib
 from ._loop_queue import LoopQueue, queue_of
 from ._request import take_nothing
 from ._undelivered import Undelivered
@@ -59,6 +59,8 @@ class Watcher(_WatcherBase, Iterator[response.Response]):
             context = Context(context, timeout=timeout)
 
         def fetch() -> None:
+            if self._events.try_receive(quick_lib.etcd_watcher_try_next, watcher, None if context is None else context._handle):
+                return
             if not within_a_moment(receive, lib.etcd_watcher_next, watcher, context):
                 self._request(lib.etcd_watcher_next_async, partial(receive, lib.etcd_future_take_response), context, None).result()
 
@@ -108,6 +110,8 @@ class AsyncWatcher(_WatcherBase, AsyncIterator[response.Response]):
 
     async def _fetch(self) -> None:
         """Returns without an event if another task has taken it."""
+        if self._wait is None and self._events.try_receive(quick_lib.etcd_watcher_try_next, self._own, None):
+            return
         loop, wait = asyncio.get_running_loop(), self._wait
         if wait is None or wait.ready is None or wait.ready.get_loop() is not loop:
             self._queue = queue = queue_of(loop)

@@ -1,3 +1,5 @@
+import dataclasses
+import pickle
 import unittest
 
 import libetcd_client
@@ -17,6 +19,9 @@ class BinaryValues(ClusterTest):
         client.set(self.key, ANY_BYTES)
         node = client.get(self.key).node
         self.assertEqual(ANY_BYTES, node.value_bytes)
+        unread = pickle.loads(pickle.dumps(node))
+        self.assertEqual(dataclasses.replace(node, value=ANY_BYTES.decode("utf-8", "surrogateescape")), unread)
+        self.assertEqual(b"other", dataclasses.replace(node, value="other").value_bytes)
         # The text stands for the same bytes wherever a value is wanted.
         client.set(self.key, node.value, prev_value=node.value)
         self.assertEqual(ANY_BYTES, client.get(self.key).node.value_bytes)

@@ -12,7 +12,7 @@ NOT_USED = {
     r"error_is_(key_not_found|canceled|deadline|cluster)": "the class of the exception says it",
     r"error_detail(_in)?": "Error.endpoints has the list",
     r"error_message": "its advice names C functions",
-    r"response_action": "its name is used",
+    r"node_\w+|response_(action(_name)?|index|cluster_id|(prev_)?node|more_follow|was_resent|json)": "etcd_response_packed has it",
     r"kv_response_get|kv_events_(type|kv)": "read from the packed block",
     r"(response|kv_response|kv_events)_clone": "results are immutable copies",
     r"call_(status|error|set_data|data)": "the hook runs around the call, where Python knows all this",

@@ -3,7 +3,7 @@ require_relative "cluster"
 class HeaderTest < Minitest::Test
   # The functions of which the gem calls neither the blocking nor the asynchronous form.
   REASONS = {
-    /\Aetcd_(node_\w+|response_(action|action_name|index|cluster_id|node|prev_node|more_follow))\z/ => "etcd_response_json has it",
+    /\Aetcd_(node_\w+|response_(action(_name)?|index|cluster_id|(prev_)?node|more_follow|was_resent|json))\z/ => "it is packed",
     /\Aetcd_kv_(events_type|events_kv)\z/ => "the packed block has it",
     /_clone\z/ => "results are copied into Ruby's objects",
     /\Aetcd_error_(is_\w+|detail(_in)?)\z/ => "the error's class, code, http_status and endpoints say it",

@@ -67,8 +67,6 @@ end
 NEVER_WAITS = {"etcd_client_on_reachability"}
 # They have neither a timeout nor a context, but may look up the endpoints in DNS.
 ALSO_WAIT = {"etcd_config_read_env", "etcd_config_fill_from_env", "etcd_client_from_env"}
-# JSON has no NUL, so its length is not needed.
-RETURNS_TEXT = {"etcd_response_json"}
 
 
 def files() -> dict[str, str]:
@@ -100,7 +98,7 @@ def argument_types(function: api.Function) -> list[str]:
 
 
 def result_type(function: api.Function) -> str:
-    return "pointer" if function.returns_bytes and function.name not in RETURNS_TEXT else ffi_type(function.result)
+    return "pointer" if function.returns_bytes else ffi_type(function.result)
 
 
 def ffi_type(c_type: str) -> str:

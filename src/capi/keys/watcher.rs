@@ -258,6 +258,28 @@ pub unsafe extern "C" fn etcd_watcher_next(
     })
 }
 
+/// Takes the next event if it has already arrived, and never waits. It serves languages in which a wait that can be
+/// interrupted costs more than the event. `context` and `response` are as for etcd_watcher_next. May be called from any
+/// thread and inside callbacks.
+///
+/// After any status but ETCD_OK, call etcd_watcher_next or etcd_watcher_next_async. Only those report a failure of the
+/// watch, and this function keeps no event or error from them.
+///
+/// ETCD_ERR_NOT_READY: no event is buffered.
+/// The other statuses are those of etcd_watcher_next for its arguments, an ended context, a watch that has ended,
+/// another reader or a lack of memory.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_watcher_try_next(
+    watcher: *mut etcd_watcher,
+    context: *const etcd_context,
+    response: *mut *mut etcd_response,
+) -> etcd_status {
+    out::put(response, ptr::null_mut());
+    call::with(watcher, context, ptr::null_mut(), |watcher, context| {
+        watcher.try_next(context, &mut |event| put_event(response, event))
+    })
+}
+
 /// Starts etcd_watcher_next asynchronously; see etcd_keys_get_async. A NULL context means no time limit.
 /// etcd_future_take_response gives the event. The caller frees the future with etcd_future_free. Stopping or freeing the
 /// watcher ends the call with ETCD_ERR_CLOSED.

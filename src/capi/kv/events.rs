@@ -18,7 +18,8 @@ use crate::common::memory;
 use crate::ffi::handle::{Handle, Object};
 use crate::ffi::{handle, out};
 use crate::types::kv::events::{EVENTS, Events};
-use crate::types::kv::response::Packed;
+use crate::types::kv::response::pack_with_types;
+use crate::types::packed::Packed;
 use crate::types::value::{Claim, Kind};
 
 /// A batch of an etcd_kv_watcher: the whole state, or all changes of one or more revisions, in order. Its key-values
@@ -82,7 +83,7 @@ impl EventsView {
         let buffers = self.buffers.iter().flat_map(|(buffer, len)| std::iter::repeat_n(&**buffer, *len));
         let rows = buffers.zip(&self.entries).enumerate();
         let rows = rows.map(|(index, (buffer, view))| (Some(self.event_type(index)), buffer, &view.value().entry));
-        self.packed.get_or_try_init(|| Packed::with_types(rows).map(Box::new)).ok()
+        self.packed.get_or_try_init(|| pack_with_types(rows).map(Box::new)).ok()
     }
 }
 

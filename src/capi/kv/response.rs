@@ -17,7 +17,8 @@ use crate::common::memory::SmallAllocations;
 use crate::ffi::handle::{Handle, Object};
 use crate::ffi::{handle, out};
 use crate::recipes::mirror::tree::{Record, Tree};
-use crate::types::kv::response::{KvResponse, Packed, PageClaim, Part, PartKind, Responder};
+use crate::types::kv::response::{KvResponse, PageClaim, Part, PartKind, Responder, pack, pack_with_types};
+use crate::types::packed::Packed;
 
 const WHAT: &str = "an answer";
 
@@ -94,10 +95,10 @@ impl PartView {
     fn pack(&self) -> Result<Packed> {
         let entries = self.entries.iter().map(|view| &view.value().entry);
         match &self.storage {
-            Storage::Buffer(buffer) => Packed::new(buffer, entries),
+            Storage::Buffer(buffer) => pack(buffer, entries),
             Storage::Mirror(tree) => {
                 let buffers = tree.map(Record::buffer)?;
-                Packed::with_types(buffers.iter().zip(entries).map(|(buffer, entry)| (None, *buffer, entry)))
+                pack_with_types(buffers.iter().zip(entries).map(|(buffer, entry)| (None, *buffer, entry)))
             }
         }
     }

@@ -101,6 +101,17 @@ impl<S: Source> Watcher<S> {
         self.take(receive)
     }
 
+    /// Like `next` if an item is there. Otherwise it fails at once, and leaves a failure of the watch to `next`.
+    pub fn try_next(&self, context: Option<&Context>, receive: Receive<'_, S::Item>) -> Result<()> {
+        let _entered = self.lifecycle.enter();
+        let _reader = self.enter(Reader::Thread, context)?;
+        self.start_task()?;
+        if self.inbox().lock().is_empty() {
+            return Err(Error::new(Status::NotReady, "the watcher has no event yet"));
+        }
+        self.take(receive)
+    }
+
     /// Like `next`, but the result is a claim: the item stays in the inbox until the result is taken.
     pub fn start_next(self: Arc<Self>, context: Option<&Context>) -> Result<PendingCall> {
         let pending = PendingCall::new(Context::for_call(context, None), false);

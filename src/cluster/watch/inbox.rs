@@ -14,10 +14,14 @@ use crate::common::status::Status;
 use crate::rt::clock;
 use crate::types::value::Receive;
 
+/// The task refills a full inbox once the readers have taken one in so many of its items.
+const REFILL_DIVISOR: usize = 16;
+
 pub struct Inbox<T> {
     contents: Mutex<Contents<T>>,
     wakes_readers: Notify,
     wakes_task: Notify,
+    wakes_refill: Notify,
 }
 
 /// Returns None if the reader has to wait.
@@ -28,6 +32,7 @@ impl<T> Inbox<T> {
         let contents = Contents {
             items: VecDeque::new(),
             weight: 0,
+            refill_len: 0,
             is_created: false,
             failure: None,
             failures: 0,
@@ -38,7 +43,12 @@ impl<T> Inbox<T> {
             first_valid_claim: 0,
             waits_for_ready,
         };
-        Inbox { contents: Mutex::new(contents), wakes_readers: Notify::new(), wakes_task: Notify::new() }
+        Inbox {
+            contents: Mutex::new(contents),
+            wakes_readers: Notify::new(),
+            wakes_task: Notify::new(),
+            wakes_refill: Notify::new(),
+        }
     }
 
     /// For whatever nobody waits for.
@@ -54,9 +64,29 @@ impl<T> Inbox<T> {
 
     /// Makes a change that the task may be waiting for.
     pub fn read<R>(&self, change: impl FnOnce(&mut Contents<T>) -> R) -> R {
-        let result = change(&mut self.lock());
+        let mut contents = self.lock();
+        let result = change(&mut contents);
+        let wants_refill = contents.len() <= contents.refill_len;
+        drop(contents);
         self.wakes_task.notify_one();
+        if wants_refill {
+            self.wakes_refill.notify_one();
+        }
         result
+    }
+
+    /// Lets the task wait for room. With `until`, each item of a backlog would cost two switches between threads.
+    pub async fn until_room(&self, has_room: impl Fn(&Contents<T>) -> bool) {
+        loop {
+            {
+                let mut contents = self.lock();
+                if has_room(&contents) {
+                    return;
+                }
+                contents.refill_len = contents.len() - contents.len().div_ceil(REFILL_DIVISOR);
+            }
+            self.wakes_refill.notified().await;
+        }
     }
 
     /// Lets the task wait for the readers.
@@ -82,6 +112,8 @@ impl<T> Inbox<T> {
 pub struct Contents<T> {
     items: VecDeque<Queued<T>>,
     weight: usize,
+    /// The number of items at which the readers wake a task that waits for room.
+    refill_len: usize,
     /// Whether etcd has accepted the watch at least once.
     pub is_created: bool,
     /// The last failure since the watch last worked. It comes after the items.
@@ -284,6 +316,20 @@ mod tests {
         }
         assert!(matches!(contents.poll(), Some(Err(_))));
         assert_eq!((contents.weight(), contents.items.capacity()), (0, 0));
+    }
+
+    #[test]
+    fn a_full_inbox_wakes_its_task_only_when_several_items_are_taken() {
+        let inbox = Inbox::new(false);
+        for number in 0..64 {
+            inbox.lock().add(number, 1);
+        }
+        let mut refill = std::pin::pin!(inbox.until_room(|contents| contents.len() < 64));
+        let mut context = std::task::Context::from_waker(std::task::Waker::noop());
+        while refill.as_mut().poll(&mut context).is_pending() {
+            inbox.read(|contents| contents.take(&mut |_| Ok(()))).expect("an item");
+        }
+        assert_eq!(inbox.lock().len(), 60);
     }
 
     #[test]

@@ -34,7 +34,7 @@ const MAX_WEIGHT: usize = 8 << 20;
 /// Waits for room, and adds the event. A slow reader thus makes the task stop reading from the server.
 pub async fn deliver(events: &Events, event: Response) {
     let weight = event.weight();
-    events.until(|contents| has_room(contents, weight)).await;
+    events.until_room(|contents| has_room(contents, weight)).await;
     events.fill(|contents| contents.add(event, weight));
 }
 

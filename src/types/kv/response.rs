@@ -1,4 +1,4 @@
-//! The result of a key-value call: the bytes that the server sent, and tables of positions in them. `Packed` has its
+//! The result of a key-value call: the bytes that the server sent, and tables of positions in them. `pack` puts its
 //! key-values in one block: six numbers for each, and then all keys and values.
 //!
 //! A call of a scan returns a claim to a page and not the page itself, so a future that nobody takes loses no keys.
@@ -10,8 +10,8 @@ use bytes::Bytes;
 
 use crate::common::error::Result;
 use crate::common::key_value::Entry;
-use crate::common::memory;
 use crate::common::mutex::Mutex;
+use crate::types::packed::{Packed, Packer};
 
 pub struct KvResponse {
     /// Holds the keys and values of all parts.
@@ -109,46 +109,28 @@ impl Drop for PageClaim {
     }
 }
 
-const NUMBER_LEN: usize = size_of::<i64>();
-
-pub struct Packed {
-    /// Padding that aligns the numbers, the block, and a NUL.
-    bytes: Vec<u8>,
-    padding: usize,
+pub fn pack<'a>(buffer: &[u8], entries: impl Iterator<Item = &'a Entry> + Clone) -> Result<Packed> {
+    pack_with_types(entries.map(|entry| (None, buffer, entry)))
 }
 
-impl Packed {
-    pub fn new<'a>(buffer: &[u8], entries: impl Iterator<Item = &'a Entry> + Clone) -> Result<Packed> {
-        Packed::with_types(entries.map(|entry| (None, buffer, entry)))
-    }
-
-    /// Each entry has its own buffer. The type of an event comes before the six numbers.
-    pub fn with_types<'a, 'b>(
-        rows: impl Iterator<Item = (Option<i32>, &'a [u8], &'b Entry)> + Clone,
-    ) -> Result<Packed> {
-        let size = |entry: &Entry| size_of_val(&numbers(entry)) + entry.key.len as usize + entry.value.len as usize;
-        let sizes = rows.clone().map(|(kind, _, entry)| kind.map_or(0, |_| NUMBER_LEN) + size(entry));
-        let capacity = sizes.sum::<usize>() + NUMBER_LEN;
-        let mut bytes = memory::vec_with_capacity::<u8>(capacity, "packed key-values")?;
-        let padding = bytes.as_ptr().addr().wrapping_neg() % NUMBER_LEN;
-        bytes.resize(padding, 0);
-        for (kind, _, entry) in rows.clone() {
-            if let Some(kind) = kind {
-                bytes.extend_from_slice(&i64::from(kind).to_ne_bytes());
-            }
-            bytes.extend_from_slice(numbers(entry).map(i64::to_ne_bytes).as_flattened());
+/// Each entry has its own buffer. The type of an event comes before the six numbers.
+pub fn pack_with_types<'a, 'b>(
+    rows: impl Iterator<Item = (Option<i32>, &'a [u8], &'b Entry)> + Clone,
+) -> Result<Packed> {
+    let number_count = rows.clone().map(|(kind, _, entry)| usize::from(kind.is_some()) + numbers(entry).len()).sum();
+    let byte_count = rows.clone().map(|(_, _, entry)| entry.key.len as usize + entry.value.len as usize).sum();
+    let mut packer = Packer::with_room(number_count, byte_count)?;
+    for (kind, _, entry) in rows.clone() {
+        if let Some(kind) = kind {
+            packer.add_numbers([kind.into()]);
         }
-        for (_, buffer, entry) in rows {
-            bytes.extend_from_slice(entry.key.of(buffer));
-            bytes.extend_from_slice(entry.value.of(buffer));
-        }
-        bytes.push(0);
-        Ok(Packed { bytes, padding })
+        packer.add_numbers(numbers(entry));
     }
-
-    pub fn block(&self) -> &[u8] {
-        self.bytes.get(self.padding..self.bytes.len() - 1).unwrap_or_default()
+    for (_, buffer, entry) in rows {
+        packer.add_bytes(entry.key.of(buffer));
+        packer.add_bytes(entry.value.of(buffer));
     }
+    Ok(packer.finish())
 }
 
 fn numbers(entry: &Entry) -> [i64; 6] {

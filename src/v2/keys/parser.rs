@@ -63,11 +63,7 @@ pub(super) fn parse(body: &Bytes) -> Result<Parsed, ParseError> {
 
 fn parse_text(text: &str, is_deep: bool) -> Result<Parsed, ParseError> {
     let builder = Builder::for_document(text.len()).map_err(ParseError::Failed)?;
-    // Only a key, value or action is unescaped in pieces. serde_json's buffer grows to the longest other string.
-    if text.len() > memory::LARGE && text.contains('\\') {
-        memory::check_available(longest_other_string(text).saturating_mul(2), "an answer with escapes")
-            .map_err(ParseError::Failed)?;
-    }
+    check_room_for_escapes(text).map_err(ParseError::Failed)?;
     let mut state = ParseState { builder, has_unknown_bytes: false, failed: None };
     let mut json = serde_json::Deserializer::from_str(text);
     if is_deep {
@@ -82,6 +78,16 @@ fn parse_text(text: &str, is_deep: bool) -> Result<Parsed, ParseError> {
         (Err(_), Some(failed)) => Err(ParseError::Failed(failed)),
         (Err(error), None) => Err(ParseError::Malformed(error.to_string())),
     }
+}
+
+/// Only a key, value or action is unescaped in pieces. serde_json's buffer grows to twice the longest other string.
+fn check_room_for_escapes(text: &str) -> Result<()> {
+    if text.len() <= memory::LARGE || !text.contains('\\') {
+        return Ok(());
+    }
+    let check = |longest: usize| memory::check_available(longest.saturating_mul(2), "an answer with escapes");
+    // Finding that string takes as long as parsing, and is needless if there is room for the whole document.
+    check(text.len()).or_else(|_| check(longest_other_string(text)))
 }
 
 /// The length of the longest string that is not the value of a node. Keys and actions are short, so they count too.

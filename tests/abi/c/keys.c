@@ -124,6 +124,73 @@ static void test_values(void)
     error = NULL;
 }
 
+enum { PACKED_HEADER = 8, PACKED_ROW = 10 };
+
+/* Checks that the row at a position, and those of its children, say what the accessors say. */
+static void check_packed_node(const int64_t *header, int64_t position, const etcd_node *node)
+{
+    const int64_t *rows = header + PACKED_HEADER;
+    const int64_t *row = rows + position * PACKED_ROW;
+    const char *bytes = (const char *)(rows + header[5] * PACKED_ROW) + header[0] + header[1];
+    size_t key_len = 0;
+    size_t value_len = 0;
+    const char *key = etcd_node_key(node, &key_len);
+    const char *value = etcd_node_value(node, &value_len);
+    int64_t seconds = 0;
+    int32_t nanoseconds = 0;
+    const bool expires = etcd_node_expiration(node, &seconds, &nanoseconds);
+
+    for (const int64_t *earlier = rows; earlier < row; earlier += PACKED_ROW) bytes += earlier[0] + earlier[1];
+    CHECK((size_t)row[0] == key_len && memcmp(bytes, key, key_len) == 0, "the packed key is %s", key);
+    CHECK((size_t)row[1] == value_len && memcmp(bytes + key_len, value, value_len) == 0, "its value");
+    CHECK((uint64_t)row[2] == etcd_node_created_index(node) && (uint64_t)row[3] == etcd_node_modified_index(node), "its indexes");
+    CHECK(row[4] == etcd_node_is_dir(node) + 2 * expires + 4 * etcd_node_ttl_is_guessed(node), "its flags");
+    CHECK(row[5] == etcd_node_ttl(node) && row[6] == seconds && row[7] == nanoseconds, "its TTL and expiration");
+    if (!CHECK((size_t)row[9] == etcd_node_child_count(node) && row[8] + row[9] <= position, "its children come before it")) return;
+    for (int64_t child = 0; child < row[9]; child++) check_packed_node(header, row[8] + child, etcd_node_child(node, (size_t)child));
+}
+
+/* Frees the response. */
+static void check_packed(etcd_response *response, int64_t count)
+{
+    size_t length = 0;
+    const char *block = etcd_response_packed(response, &length);
+    const int64_t *header = (const void *)block;
+    const size_t numbers_len = (size_t)(PACKED_HEADER + count * PACKED_ROW) * sizeof *header;
+    char names[100];
+
+    if (block == NULL || length < numbers_len || header[5] != count) bail_out("the packed block lacks nodes");
+    CHECK(etcd_response_packed(response, NULL) == block, "a second call returns the same block");
+    snprintf(names, sizeof names, "%s%s", etcd_response_action_name(response), etcd_response_cluster_id(response));
+    CHECK((size_t)header[0] == strlen(etcd_response_action_name(response)) && (size_t)(header[0] + header[1]) == strlen(names) &&
+          memcmp(block + numbers_len, names, strlen(names)) == 0, "the action and the cluster id follow the numbers");
+    CHECK((uint64_t)header[2] == etcd_response_index(response) && header[3] == 0 && header[4] == 0, "the index, and neither mark");
+    CHECK((header[6] == -1) == (etcd_response_node(response) == NULL), "only an absent node is at -1");
+    CHECK((header[7] == -1) == (etcd_response_prev_node(response) == NULL), "only an absent previous node is at -1");
+    if (header[6] != -1) check_packed_node(header, header[6], etcd_response_node(response));
+    if (header[7] != -1) check_packed_node(header, header[7], etcd_response_prev_node(response));
+    etcd_response_free(response);
+}
+
+static void test_packed(void)
+{
+    etcd_set_options *expiring = etcd_set_options_new();
+    etcd_set_options *silent = etcd_set_options_new();
+    etcd_get_options *recursive = etcd_get_options_new();
+
+    etcd_set_options_set_ttl_ms(expiring, 600 * 1000);
+    etcd_set_options_set_no_value_on_success(silent, true);
+    etcd_get_options_set_recursive(recursive, true);
+    check_packed(set("packed/a/x", "first", NULL), 1);
+    check_packed(set("packed/a/x", "second", expiring), 2);
+    check_packed(set("packed/b", "", silent), 0);
+    check_packed(set("packed/c/d/y", "deep", NULL), 1);
+    check_packed(get("packed", recursive), 7);
+    etcd_set_options_free(expiring);
+    etcd_set_options_free(silent);
+    etcd_get_options_free(recursive);
+}
+
 static void test_keys_as_text(void)
 {
     static const char odd[] = "odd/a b?c#d%e&f+g;h=i:j@k,l$m!n'o(p)q*r~s[t]u\"v\\w \xc3\xa9";
@@ -422,6 +489,7 @@ int main(void)
     client = test_client();
     test_set_and_get();
     test_values();
+    test_packed();
     test_keys_as_text();
     test_create_and_update();
     test_prev_exist();

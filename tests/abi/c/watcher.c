@@ -70,6 +70,36 @@ static void basic_life(etcd_client *client)
     etcd_watcher_free(watcher);
 }
 
+static void without_waiting(etcd_client *client)
+{
+    const char *key = test_key("try");
+    etcd_watcher *watcher = watcher_of(client, key, set(client, key, "zero"));
+    etcd_context *ended = etcd_context_new(NULL);
+    etcd_response *response = NULL;
+    etcd_future *future;
+    char value[64] = "";
+
+    CHECK_STATUS(ETCD_ERR_NOT_READY, etcd_watcher_try_next(watcher, NULL, &response), NULL, "try before any event");
+    future = etcd_watcher_next_async(watcher, NULL);
+    CHECK_STATUS(ETCD_ERR_BUSY, etcd_watcher_try_next(watcher, NULL, &response), NULL, "try beside another reader");
+    set(client, key, "one");
+    set(client, key, "two");
+    /* The event of a future that is freed untaken stays in the watcher. */
+    CHECK_STATUS(ETCD_OK, etcd_future_wait(future, 30000), NULL, "the event arrives");
+    etcd_future_free(future);
+    etcd_context_cancel(ended);
+    CHECK_STATUS(ETCD_ERR_CANCELED, etcd_watcher_try_next(watcher, ended, &response), NULL, "try with an ended context");
+    CHECK_STATUS(ETCD_OK, etcd_watcher_try_next(watcher, NULL, &response), NULL, "try with an event");
+    CHECK_TEXT("one", etcd_node_value(etcd_response_node(response), NULL), "the event's value");
+    etcd_response_free(response);
+    CHECK_STATUS(ETCD_OK, next_value(watcher, value, sizeof value), NULL, "next after a try");
+    CHECK_TEXT("two", value, "the value of the event after it");
+    CHECK_STATUS(ETCD_OK, etcd_watcher_stop(watcher, 10000), NULL, "stop");
+    CHECK_STATUS(ETCD_ERR_CLOSED, etcd_watcher_try_next(watcher, NULL, &response), NULL, "try after stop");
+    etcd_context_free(ended);
+    etcd_watcher_free(watcher);
+}
+
 static void *read_one(void *argument)
 {
     reader *self = argument;
@@ -204,6 +234,7 @@ int main(void)
 {
     etcd_client *client = test_client();
     basic_life(client);
+    without_waiting(client);
     end_from_another_thread(CANCEL, ETCD_ERR_CANCELED, "cancelled from another thread");
     end_from_another_thread(STOP, ETCD_ERR_CLOSED, "stopped from another thread");
     end_from_another_thread(FREE, ETCD_ERR_CLOSED, "freed from another thread");

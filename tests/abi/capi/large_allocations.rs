@@ -44,7 +44,7 @@ pub(crate) struct Call {
 
 const KEY: &CStr = c"/value";
 
-/// Calls that bring a response, which is looked at as JSON and freed.
+/// Calls that bring a response, which is looked at as JSON and in its packed form, and freed.
 macro_rules! keys {
     ($given:ident, $function:ident($($argument:expr),*), $error:ident) => {{
         let (client, mut response, mut length) = ($given.client.get(), null_mut(), 0);
@@ -52,6 +52,7 @@ macro_rules! keys {
         unsafe {
             let status = $function(client, null(), $($argument,)* &mut response, $error);
             etcd_response_json(response, &mut length);
+            etcd_response_packed(response, &mut length);
             etcd_response_free(response);
             status
         }

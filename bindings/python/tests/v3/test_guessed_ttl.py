@@ -3,7 +3,6 @@
 import copy
 import dataclasses
 import pickle
-from unittest import mock
 
 from libetcd_client import Node
 
@@ -38,7 +37,3 @@ class GuessedTTL(V3Test):
         directory = Node("/", "", True, 0, 0, 0, None, (node,))
         restored = pickle.loads(pickle.dumps(directory))
         self.assertTrue(restored.nodes[0].ttl_is_guessed)
-
-    def test_a_response_that_is_too_deep_for_json_has_the_mark(self) -> None:
-        with mock.patch("json.loads", side_effect=RecursionError):
-            self.assertTrue(self.node_of_revoked_lease().ttl_is_guessed)

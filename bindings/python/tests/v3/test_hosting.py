@@ -2,18 +2,19 @@
 
 import asyncio
 import copy
+import dataclasses
 import gc
 import logging
 import pickle
 import socket
 import sys
 import threading
+import time
 import unittest
 import warnings
-from unittest import mock
 from urllib.parse import urlsplit
 
-from libetcd_client import AsyncClient, Client, Closed, Context, DeadlineExceeded, Node, response
+from libetcd_client import AsyncClient, Client, Closed, Context, DeadlineExceeded, Node
 
 from tests.cluster import Call, SilentServer, endpoints
 from tests.relay import Relay
@@ -270,16 +271,16 @@ class DeepListings(V3Test):
         self.assertTrue(same == listing == copy.deepcopy(listing) and hash(same) == hash(listing) and same.node != listing.node.nodes[0])
         self.assertEqual(4095, repr(listing).count("Node("))
 
-    def test_a_tree_is_the_same_either_way(self):
+    def test_a_response_is_what_its_constructors_would_make(self):
         top = "/" + self.namespace.rstrip("/")
         for key in "b/c", "b/d", "a", "e/f":
             self.client.keys.set(f"{top}/{key}", key + "\0é")
-        get = self.client.keys.get
-        listing, expiring = get(top, recursive=True, sort=True), self.client.keys.set(top + "-", ttl=600)
-        with mock.patch.object(response.json, "loads", side_effect=RecursionError):
-            self.assertEqual(listing.node, get(top, recursive=True, sort=True).node)
-            replaced = self.client.keys.set(top + "-")
-        self.assertEqual((expiring.action, expiring.cluster_id), (replaced.action, replaced.cluster_id))
-        self.assertAlmostEqual(expiring.node.expiration.timestamp(), replaced.prev_node.expiration.timestamp(), delta=WAIT)
+        listing = self.client.keys.get(top, recursive=True, sort=True)
+        self.client.keys.set(top + "-", ttl=600)
+        replaced = self.client.keys.set(top + "-")
+        for one in listing, listing.node, replaced, replaced.prev_node:
+            self.assertEqual(vars(dataclasses.replace(one)), vars(one))
+        self.assertEqual(["b/c\0é", "b/d\0é"], [node.value for node in listing.node.nodes[1].nodes])
+        self.assertAlmostEqual(time.time() + 600, replaced.prev_node.expiration.timestamp(), delta=WAIT)
         self.assertEqual(listing.node, eval(repr(listing.node), {"Node": Node}))
         self.assertEqual(["a", "b", "e"], [node.key[-1] for node in copy.deepcopy(listing.node).nodes])

@@ -1,3 +1,5 @@
+require "json"
+
 module EtcdClient
   # The methods of Client that report on it and on its cluster.
   module Monitoring

@@ -1,5 +1,3 @@
-require "time"
-
 module EtcdClient
   # A key or a directory. `value` is any text, NUL too, and empty for a directory and after a delete; where it is not UTF-8, which
   # etcd v3 can hold, it has the same bytes all the same, and `value.valid_encoding?` is false. `ttl` the seconds that are
@@ -12,42 +10,6 @@ module EtcdClient
     # `pp` recurses too, and indents further than anyone can read.
     PRETTY_LEVELS = 32
     private_constant :PRETTY_LEVELS
-
-    class << self
-      def of(document)
-        top = without_children(document)
-        return top.tap { top.nodes.freeze }.freeze unless document.key?("nodes")
-
-        unfilled = [[top, document]]
-        fill(*unfilled.pop, unfilled) until unfilled.empty?
-        top
-      end
-
-      private
-
-      def fill(node, document, unfilled)
-        document["nodes"]&.each do |child|
-          node.nodes << (child.key?("nodes") ? without_children(child).tap { |inner| unfilled << [inner, child] } : of(child))
-        end
-        node.nodes.freeze
-        node.freeze
-      end
-
-      def without_children(document)
-        new(
-          key: text(document, "key"), value: text(document, "value"), directory: document.fetch("dir", false),
-          created_index: document.fetch("createdIndex", 0), modified_index: document.fetch("modifiedIndex", 0),
-          ttl: document.fetch("ttl", 0), expiration: document["expiration"]&.then { |time| Time.iso8601(time) },
-          ttl_guessed: document.fetch("ttlIsGuessed", false), nodes: []
-        )
-      end
-
-      # JSON has the bytes of what is no text under another name.
-      def text(document, name)
-        binary = document["#{name}Base64"]
-        binary ? binary.unpack1("m").force_encoding(Encoding::UTF_8) : document.fetch(name, "")
-      end
-    end
 
     alias directory? directory
 

@@ -8,14 +8,13 @@ module EtcdClient
     alias_method :more_follow?, :more_follow
     alias_method :resent?, :resent
 
-    # A copy of an etcd_response. It is read as JSON, because calls of C are slow here.
+    # A copy of an etcd_response.
     def self.of(pointer)
-      document = DeepJSON.parse(Native.etcd_response_json(pointer, nil))
-      new(
-        action: document.fetch("action"), index: document.fetch("index", 0), cluster_id: document.fetch("clusterID", ""),
-        node: document["node"]&.then { |node| Node.of(node) }, prev_node: document["prevNode"]&.then { |node| Node.of(node) },
-        more_follow: document.fetch("moreFollow", false), resent: Native.etcd_response_was_resent(pointer)
-      ).freeze
+      length = Native.place
+      block = Output.copy(Native.etcd_response_packed(pointer, length), length)
+      raise NoMemoryError, "no memory to copy a response" if block.empty?
+
+      PackedNodes.response(block)
     end
   end
 end

@@ -4,7 +4,7 @@ module EtcdClient
   class Watcher
     include Enumerable
 
-    FUNCTIONS = { next: :etcd_watcher_next_async, stop: :etcd_watcher_stop }.freeze
+    FUNCTIONS = { next: :etcd_watcher_next_async, try_next: :etcd_watcher_try_next, stop: :etcd_watcher_stop }.freeze
     private_constant :FUNCTIONS
 
     def initialize(calls, key, **options)

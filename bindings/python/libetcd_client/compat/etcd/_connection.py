@@ -68,16 +68,19 @@ class Connection:
             raise
 
     def accept(self, response: Response) -> Response:
+        self.accept_cluster(response.cluster_id)
+        return response
+
+    def accept_cluster(self, cluster_id: str) -> None:
         """Raises EtcdClusterIdChanged for the first response of another cluster."""
         self._is_cluster_confirmed = True
         expected = self.cluster_id
-        if response.cluster_id not in (expected, "", "0"):  # a proxy may leave the ID out
-            self.cluster_id = response.cluster_id
+        if cluster_id not in (expected, "", "0"):  # a proxy may leave the ID out
+            self.cluster_id = cluster_id
             if expected:
                 raise EtcdClusterIdChanged(
-                    f"cluster {response.cluster_id} has answered in place of {expected}; read the keys again, and forget the old indexes"
+                    f"cluster {cluster_id} has answered in place of {expected}; read the keys again, and forget the old indexes"
                 )
-        return response
 
     def confirm_cluster(self, timeout: float | None = None, *, always: bool = False) -> None:
         """Asks whether a cluster answers and which, if that may have changed. A watch tells only with an event, which may never come."""

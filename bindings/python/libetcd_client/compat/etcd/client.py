@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import logging
 from collections.abc import Callable, Iterator, Sequence
+from functools import partial
 from typing import Any, Literal, NoReturn, cast
 from urllib.parse import urlsplit
 
@@ -16,7 +17,7 @@ from ._connection import Connection
 from ._errors import EtcdConnectionFailed, EtcdException, EtcdKeyNotFound, EtcdValueError, raise_translated
 from ._new_keys import NewKeys
 from ._pool import NO_HTTP, Pool
-from ._result import EtcdResult, result_of
+from ._result import EtcdResult, read_result, result_of
 from ._watches import Watches
 
 logging.getLogger("etcd").addHandler(logging.NullHandler())
@@ -122,8 +123,8 @@ class Client:
         if allow_reconnect and not use_proxies:
             self._connection.follow_members()
 
-    def _send(self, operation: Callable[[], Response], timeout: float | None = None) -> Response:
-        return self._connection.accept(self._connection.call(operation, timeout))
+    def _send(self, operation: Callable[[], Response]) -> Response:
+        return self._connection.accept(self._connection.call(operation))
 
     # Reading
 
@@ -141,11 +142,10 @@ class Client:
             limit = self._read_timeout if timeout is None else timeout
             return self._watches.one(key, recursive, _wait_index(kwdargs.get("waitIndex")), limit or None)
         unlimited = Context() if timeout == 0 else None
-
-        def get() -> Response:
-            return self._native.keys.get(key, recursive=recursive, sort=sort, quorum=quorum, context=unlimited, timeout=timeout or None)
-
-        return result_of(self._send(get, timeout))
+        get = partial(read_result, self._native.keys, key, recursive, sort, quorum, unlimited, timeout or None)
+        result, cluster_id = self._connection.call(get, timeout)
+        self._connection.accept_cluster(cluster_id)
+        return result
 
     def get(self, key: str) -> EtcdResult:
         """`read` without options."""

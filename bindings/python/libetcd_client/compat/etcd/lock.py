@@ -18,7 +18,6 @@ from ._errors import (
     EtcdWatchTimedOut,
     may_have_happened,
 )
-from ._result import result_of
 from .client import Client
 
 if TYPE_CHECKING:
@@ -125,7 +124,8 @@ class Lock:
         self.is_taken = False
         keys, path, limit = self.client._native.keys, _parameters.path(self.path), Context(timeout=_CLEANUP_SECONDS)
         with suppress(Error):
-            for entry in result_of(keys.get(path, quorum=True, context=limit)).leaves:
+            directory = keys.get(path, quorum=True, context=limit).node
+            for entry in directory.nodes if directory else ():
                 if entry.value == self._uuid:
                     keys.delete(entry.key, context=limit)
 

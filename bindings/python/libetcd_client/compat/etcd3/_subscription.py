@@ -11,14 +11,13 @@ from .._stalls import is_stall, through_stalls
 from ._commit import end_of
 from ._errors import as_watch_lost
 from ._outages import Outages
-from .etcdrpc import ResponseHeader, WatchCreateRequest, kv_pb2
-from .events import Event, new_event
+from .etcdrpc import ResponseHeader, WatchCreateRequest
+from .events import Event, event_of
 from .exceptions import RevisionCompactedError, WatchTimedOut
 from .utils import to_bytes
 
 PROGRESS_SECONDS = 600.0  # etcd's default for its own notifications, which libetcd_client does not pass on
 _FIRST_CHANGE = 2  # an empty store has revision 1, so no watcher stays before that
-_EVENT_TYPES = {"put": kv_pb2.Event.PUT, "delete": kv_pb2.Event.DELETE}
 
 
 class WatchResponse:
@@ -142,5 +141,4 @@ class Subscription:
 
 
 def _response_of(batch: Batch) -> WatchResponse:
-    messages = (kv_pb2.Event(_EVENT_TYPES[kind], kv_pb2.KeyValue(*kv), kv_pb2.KeyValue(*previous or ())) for kind, kv, previous in batch)
-    return WatchResponse(ResponseHeader(revision=batch.revision), list(map(new_event, messages)))
+    return WatchResponse(ResponseHeader(revision=batch.revision), list(map(event_of, batch)))

@@ -32,6 +32,7 @@ def test_no_change_after_the_call_is_missed(client, etcd3):
     assert (put.key, put.value, put.version, put.mod_revision, put.lease) == (b"k", b"after", 2, revision, 0)
     assert (put.prev_key, put.prev_value, put.prev_version) == (b"k", b"before", 1)
     assert (delete.key, delete.value, delete.mod_revision, delete.prev_value) == (b"k", b"", revision + 2, b"after")
+    assert [(one._event.type, one._event.kv.mod_revision) for one in (put, delete)] == [(0, revision), (1, revision + 2)]
     cancel()
     client.put("k", "too late")
     assert list(events) == []
