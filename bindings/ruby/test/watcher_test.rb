@@ -15,6 +15,13 @@ class WatcherTest < ClusterTest
     assert_equal "after", watcher.next(timeout: 30).node.value
   end
 
+  def test_a_block_gets_the_watcher_and_stops_it
+    index = client.set(key, "value").index
+    watcher, event = client.watch(key, after_index: index - 1) { |open| [open, open.next(timeout: 30)] }
+    assert_equal "value", event.node.value
+    assert_raises(EtcdClient::Closed) { watcher.next(timeout: 30) }
+  end
+
   def test_an_outage_is_reported_as_transient
     watcher = client("unix:///nonexistent/etcd-ruby-test.sock").keys.watch(key)
     assert_predicate assert_raises(EtcdClient::ClusterError) { watcher.ready(timeout: 30) }, :transient?

@@ -88,13 +88,13 @@ module EtcdClient
 
     # This is keys.watch. A watcher of the wrong API would wait in silence, so a leading slash or an option must show that
     # the keys API is meant.
-    def watch(key, **options)
+    def watch(key, **options, &block)
       if key.is_a?(String) && !key.b.start_with?("/") && options.except(:idle_timeout).empty?
         raise InvalidArgument, "key: has no leading slash, and client.watch is the keys API, which would miss what client.kv " \
                                "writes to it; call client.kv.watch or client.keys.watch"
       end
 
-      @keys.watch(key, **options)
+      @keys.watch(key, **options, &block)
     end
 
     # The settings with which the client was created, as lines of "name = value", with defaults and without secrets.

@@ -47,6 +47,7 @@ module EtcdClient
       Interrupts.deferred do
         close_client(timeout_ms) unless inherited?
         @closed = true
+        Census::CLIENTS.remove(@handle)
       end
     end
 
@@ -70,6 +71,7 @@ module EtcdClient
       if @closed
         Error.check_call { |error| Native.etcd_client_close(client, 0, error) }
       else
+        Census::CLIENTS.add(client)
         ranked = @changes.values.sort_by.with_index { |(rank, _), index| [rank, index] }
         ranked.each { |_, apply| Error.check_call { |error| apply.call(client, error) } }
       end

@@ -38,6 +38,7 @@ module EtcdClient
 
       Interrupts.deferred do
         @stopped = true
+        Census::WATCHES.remove(@handle)
         Error.check(Native.send(@functions.fetch(:stop), @handle, 0))
       end
     end

@@ -39,9 +39,10 @@ module EtcdClient
     def keep_alive(key, **options) = call_keep_alive(:finish, key, **options)
 
     # The events of a key: a Watcher. Options: after_index:, that of a response; recursive:; resync:;
-    # stream:; idle_timeout:.
+    # stream:; idle_timeout:. A block gets it, and stops it at its end.
     def watch(key, **options)
-      Watcher.new(@calls, key, **options)
+      watcher = Watcher.new(@calls, key, **options)
+      block_given? ? Interrupts.ensuring(-> { watcher.stop }) { yield watcher } : watcher
     end
 
     private

@@ -44,6 +44,7 @@ module EtcdClient
       KVOptions.new(KVOptions::WATCHER, options.merge(prev_kv: prev_kv)).with do |native|
         arguments = calls.pointer, *Arguments.sized("key", key), native
         handle = Handle.written(:etcd_kv_watcher_free, "watcher") { |*places| Native.etcd_kv_watcher_new(*arguments, *places) }
+        Census::WATCHES.add(handle)
         @calls = calls.on(handle)
         @reader = EventReader.new(calls, handle, prev_kv ? Result::BATCH_WITH_PREV_KV : Result::BATCH, FUNCTIONS)
       end

@@ -12,6 +12,7 @@ module EtcdClient
       @prefix = Arguments.bytes("prefix", prefix)
       arguments = calls.pointer, @prefix, @prefix.bytesize
       @handle = Handle.written(:etcd_mirror_free, "mirror") { |*places| Native.etcd_mirror_new(*arguments, *places) }
+      Census::WATCHES.add(@handle)
       @calls = calls.on(@handle)
       # A read takes a buffer from here while it runs, so that it needs no lock.
       @buffers = []
@@ -117,6 +118,7 @@ module EtcdClient
 
     # Waiting and later calls raise Closed. In a forked child it does nothing to an inherited mirror.
     def close
+      Census::WATCHES.remove(@handle)
       @handle.free unless @handle.inherited?
     end
 

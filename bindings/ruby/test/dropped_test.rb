@@ -1,0 +1,32 @@
+require_relative "cluster"
+
+# With a large heap Ruby seldom collects garbage by itself. These programs turn that off.
+class DroppedTest < V3Test
+  def output_of(source)
+    with_program("GC.disable; url = #{ENDPOINTS.inspect}; key = #{key.inspect}\n#{source}") { |output, _| output.read }
+  end
+
+  def test_dropped_clients_do_not_use_up_the_descriptors
+    assert_equal "done", output_of(<<~RUBY)
+      Process.setrlimit(:NOFILE, 256)
+      150.times { EtcdClient::Client.new(url).keys.set(key, "job") }
+      print "done"
+    RUBY
+  end
+
+  def test_dropped_watchers_and_mirrors_are_collected
+    assert_operator Integer(output_of(<<~RUBY)), :<, 50
+      kv = EtcdClient::Client.new(url).kv
+      100.times { [kv.watch(key), kv.mirror(key)] }
+      print ObjectSpace.each_object(EtcdClient::KVWatcher).count + ObjectSpace.each_object(EtcdClient::Mirror).count
+    RUBY
+  end
+
+  def test_what_is_closed_starts_no_collection
+    assert_equal "0", output_of(<<~RUBY)
+      before = GC.count
+      50.times { EtcdClient::Client.open(url) { |client| [client.kv.watch(key).stop, client.kv.mirror(key).close] } }
+      print GC.count - before
+    RUBY
+  end
+end
