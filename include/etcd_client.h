@@ -4964,6 +4964,33 @@ ETCD_API void etcd_watcher_options_free(struct etcd_watcher_options *options);
 ETCD_API etcd_status etcd_watcher_options_set_after_index(struct etcd_watcher_options *options, uint64_t index);
 
 /**
+ * Leaves out the first `count` events of the index that follows that of etcd_watcher_options_set_after_index. So a
+ * watcher can go on inside a transaction of v3, whose events share one index: see etcd_response_more_follow. Has no effect
+ * over v2, or on a watch that begins now. Default: 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API
+etcd_status etcd_watcher_options_set_skip(struct etcd_watcher_options *options,
+                                          uint64_t count);
+
+/**
+ * For a program that makes a watcher for each event. After the watcher is stopped or freed, its watch stays open for `ms`
+ * milliseconds, and then pauses: see etcd_watcher_next. A watcher that has given no event also pauses that long after a
+ * wait has ended. With 0, the default, a watch stays for a second if its watcher had an after_index and has given exactly
+ * one event, and otherwise ends with its watcher.
+ *
+ * A new watcher of the same client takes an open or paused watch over at its first read, if it has the same key and other
+ * options and goes on exactly where the former one has stopped. A client keeps up to 32 such watches. It ends them when its
+ * endpoints, credentials or headers are set.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ms is negative or more than a day.
+ */
+ETCD_API
+etcd_status etcd_watcher_options_set_linger_ms(struct etcd_watcher_options *options,
+                                               int64_t ms);
+
+/**
  * If `on` is non-zero, also watches everything below the key, except hidden keys (names that begin with _).
  * Default: 0.
  *
@@ -5065,6 +5092,10 @@ ETCD_API struct etcd_future *etcd_watcher_ready_async(struct etcd_watcher *watch
  * Events arrive in index order, without duplicates or gaps, whichever member serves them. Between calls they are
  * buffered up to a limit. A reader that stays too slow gets ETCD_API_EVENT_INDEX_CLEARED (or a resync), never a gap.
  *
+ * While more than 32 watchers of a client are between two calls, each new watch pauses the one that has been unread for
+ * longest. A paused watch has no buffer and no connection. The next call resumes it from etcd's history, and gets every event
+ * or that error.
+ *
  * An error neither ends the watch nor loses events. The next call resumes at the same position, after a delay of up to
  * 3 seconds that prevents a busy loop while the cluster is down. Only ETCD_ERR_CLOSED and ETCD_ERR_PANIC are final,
  * and ETCD_ERR_INTERNAL if it reports that the watch has ended. Some errors recur on every call, because the watch
@@ -5141,8 +5172,7 @@ ETCD_API etcd_status etcd_watcher_stop(struct etcd_watcher *watcher, int64_t tim
  * returns ETCD_ERR_CLOSED. May be called from any thread, before or after the client is freed. In a forked child, an
  * inherited watcher is left untouched.
  *
- * If the watcher had an after_index and has given exactly one event, its watch stays open for a second after it is
- * stopped or freed. A new watcher of the same client that goes on after that event takes it over at its first read.
+ * The watch can stay open for the next watcher: see etcd_watcher_options_set_linger_ms.
  */
 ETCD_API void etcd_watcher_free(struct etcd_watcher *watcher);
 

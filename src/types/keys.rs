@@ -255,6 +255,8 @@ pub const DEFAULT_IDLE_TIMEOUT: Duration = Duration::from_secs(10);
 pub struct WatchOptions {
     /// 0 means from now on.
     pub after_index: u64,
+    /// How many events of the index after `after_index` to leave out.
+    pub skip: u64,
     pub recursive: bool,
     /// Whether to deliver the full state when the history is lost.
     pub resync: bool,
@@ -262,12 +264,22 @@ pub struct WatchOptions {
     pub stream: bool,
     /// How long a member may be silent before a liveness check. None disables the check, as in Go.
     pub idle_timeout: Option<Duration>,
+    /// How long the watch stays open for the next watcher, if the application has said so.
+    pub linger: Option<Duration>,
 }
 
 impl Default for WatchOptions {
     fn default() -> WatchOptions {
         let idle_timeout = Some(DEFAULT_IDLE_TIMEOUT);
-        WatchOptions { after_index: 0, recursive: false, resync: false, stream: true, idle_timeout }
+        WatchOptions {
+            after_index: 0,
+            skip: 0,
+            recursive: false,
+            resync: false,
+            stream: true,
+            idle_timeout,
+            linger: None,
+        }
     }
 }
 

@@ -42,8 +42,7 @@ type cluster struct {
 	settings  etcd.Config
 	redirects redirectLimit
 
-	endpointChanges atomic.Uint64               // the calls of SetEndpoints
-	former          atomic.Pointer[etcd.Client] // the group's client, from leaving it for a watch until native has surely connected
+	former atomic.Pointer[etcd.Client] // the group's client, from leaving it for a watch until native has surely connected
 
 	lock      sync.Mutex
 	native    *etcd.Client
@@ -120,7 +119,6 @@ func (c *cluster) SetEndpoints(eps []string) error {
 	if err := native.SetEndpoints(eps...); err != nil {
 		return err
 	}
-	defer c.endpointChanges.Add(1) // A watch with the new number must find the new endpoints in the variants too.
 	return c.shareEndpoints()
 }
 

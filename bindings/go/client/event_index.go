@@ -18,6 +18,12 @@ const (
 	waitForIndex     = 5 * time.Second
 )
 
+// A subject is a watched key, and the client of the library that watches it.
+type subject struct {
+	native *etcd.Client
+	key    string
+}
+
 // Returns the store's index, or 0 if etcd does not tell it.
 func (s subject) storeIndex(ctx context.Context) uint64 {
 	// A missing key is cheaper than a listing, but the user may have rights on only the watched key.

@@ -21,6 +21,9 @@ type group struct {
 	onlyV2  *etcd.Client // keeps a connection for asking whether v2 is served, when native speaks v3
 }
 
+// The garbage collector may run just before a program makes its next client.
+const waitForSuccessor = time.Second
+
 // These are the groups that a new client can join.
 var openGroups = groupTable{groups: map[likeness]*group{}}
 

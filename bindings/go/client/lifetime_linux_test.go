@@ -112,10 +112,11 @@ func TestAClientForEachWatcherExhaustsNothing(t *testing.T) {
 	lasting := keysAt(t, endpoint, 3)
 	index := set(t, lasting, "/key")
 	const clients = 8 * clientsBetweenCollections
+	const measured = clientsBetweenCollections / 2
 	for i := 1; i <= clients; i++ {
 		// Most of them give up, because etcd takes 100 ms to deliver an event of the past.
 		wait := 5 * time.Millisecond
-		if i <= mostIdleWatches {
+		if i <= measured {
 			wait = time.Minute
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), wait)
@@ -123,7 +124,7 @@ func TestAClientForEachWatcherExhaustsNothing(t *testing.T) {
 			check(t, err)
 		}
 		cancel()
-		if i == mostIdleWatches {
+		if i == measured {
 			each = (descriptors(t) - before) / i
 		}
 	}

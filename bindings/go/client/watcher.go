@@ -3,7 +3,6 @@ package client
 import (
 	"context"
 	"errors"
-	"runtime"
 	"time"
 
 	"example.org/etcd/etcd"
@@ -16,26 +15,24 @@ type Watcher interface {
 	Next(context.Context) (*Response, error)
 }
 
-// A watcher knows its position, so that its watch can be stopped or taken over between two calls and opened again.
+// How long the watch of a first Next stays open for the next one, of the same watcher or of a new one.
+const linger = time.Second
+
+// A watcher has no Stop, and many programs drop it after one Next. So it leaves the watch of that call to the library, and notes
+// where to go on. From its second Next it keeps its watch, because its place may leave etcd's history.
 type watcher struct {
-	keys      *keysAPI
-	key       string
-	recursive bool
+	keys *keysAPI
+	key  string
 
-	turn    chan struct{} // a lock for the fields below, whose wait ends with a context
-	ticket  uint64        // for its watch in idleWatches
-	hasRead bool          // its first Next is over
-
-	afterIndex uint64 // all events up to it have been delivered
-	delivered  int    // the events of the next index that have been delivered; a transaction of v3 has several
-	repeats    int    // how many of those the open watch has yet to bring again
-	inherited  bool   // the watch was another watcher's, and has not passed afterIndex yet
+	turn    chan struct{}       // a lock for the fields below, whose wait ends with a context
+	options etcd.WatcherOptions // for the next watch that it opens
+	watch   *etcd.Watcher       // nil while it has none
+	hasRead bool                // its first Next is over
 }
 
 func newWatcher(keys *keysAPI, key string, options WatcherOptions) *watcher {
-	w := &watcher{keys: keys, key: key, recursive: options.Recursive, afterIndex: options.AfterIndex, turn: make(chan struct{}, 1)}
-	runtime.SetFinalizer(w, func(w *watcher) { idleWatches.abandon(w.ticket) })
-	return w
+	first := etcd.WatcherOptions{AfterIndex: options.AfterIndex, Recursive: options.Recursive, Linger: linger}
+	return &watcher{keys: keys, key: key, options: first, turn: make(chan struct{}, 1)}
 }
 
 func (w *watcher) Next(ctx context.Context) (*Response, error) {
@@ -53,14 +50,14 @@ func (w *watcher) Next(ctx context.Context) (*Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	watched, start := subject{native, w.key, w.recursive, c.endpointChanges.Load()}, w.afterIndex
+	watched, start := subject{native, w.key}, w.options.AfterIndex
 	isOwn, connected := c.claim(native), c.former.Load()
 	if !isOwn {
 		connected = native
 	}
 	// A client that leaves its group has to connect again, and would miss the writes of that time.
 	if connected != nil && start == 0 && !w.hasRead {
-		start = subject{native: connected, key: w.key}.storeIndex(ctx)
+		start = subject{connected, w.key}.storeIndex(ctx)
 	}
 	// An open watch cannot move to another client of the library, yet must follow SetEndpoints and use the member that gets the reads.
 	if !isOwn {
@@ -68,7 +65,12 @@ func (w *watcher) Next(ctx context.Context) (*Response, error) {
 			return nil, err
 		}
 	}
-	event, err := w.next(ctx, watched, start)
+	var event *Response
+	if w.hasRead {
+		event, err = w.next(ctx, watched, start)
+	} else {
+		event, err = w.first(ctx, watched, start)
+	}
 	if errors.Is(err, etcd.ErrInvalidResponse) {
 		return nil, err // ErrInvalidJSON would hide that the cluster has been replaced
 	}
@@ -79,91 +81,88 @@ func (w *watcher) Next(ctx context.Context) (*Response, error) {
 	return event, nil
 }
 
-func (w *watcher) next(ctx context.Context, watched subject, start uint64) (*Response, error) {
-	isFirst := !w.hasRead
+// Makes the first Next, and gives the watch up if it knows where to go on.
+func (w *watcher) first(ctx context.Context, watched subject, start uint64) (*Response, error) {
 	w.hasRead = true
-	watch := idleWatches.take(w.ticket)
-	// Only a new watcher takes over, or else two that live long would keep taking each other's watch.
-	if w.ticket == 0 && w.afterIndex != 0 && w.delivered == 0 {
-		var repeated *etcd.Response
-		if watch, repeated = idleWatches.takeOver(watched, w.afterIndex); repeated != nil {
-			w.advance(repeated)
-			return responseFrom(repeated), nil
-		}
-		w.inherited = watch != nil
-	}
-	endWait := func(*etcd.Response) bool { return isFirst } // Without an AfterIndex there is no history.
-	if isFirst && w.afterIndex != 0 {
+	endWait := func(*etcd.Response) bool { return true } // Without an AfterIndex there is no history.
+	if w.options.AfterIndex != 0 {
 		endWait = watched.beginWait()
 	}
-	watch, event, err := w.read(ctx, watched.native, watch, start)
+	event, err := w.read(ctx, watched, start)
 	wasAwaited := endWait(event)
-	var response *Response
-	var offered offer
-	if err == nil {
-		// Programs go on after ModifiedIndex, Index or Index + 1. For any later index, a new watch may be quicker than skipping.
-		response, offered = responseFrom(event), offer{subject: watched, first: event.Node.ModifiedIndex, last: event.Index + 1}
-		if wasAwaited {
-			response.Index, offered.awaited = event.Node.ModifiedIndex-1, event
+	w.options.Linger = 0
+	if err != nil {
+		// After another error the watch stays, because a new one would not notice that the cluster has been replaced.
+		if isEndOfContext(err) && w.options.AfterIndex != 0 {
+			w.release()
 		}
-	} else if isEndOfContext(err) && w.afterIndex != 0 {
-		offered = offer{subject: watched, first: w.afterIndex, last: w.afterIndex}
+		return nil, err
 	}
-	if !isFirst {
-		offered = offer{} // A watcher that lives long needs its watch, because its position may have left etcd's history.
+	w.options.AfterIndex = event.Node.ModifiedIndex
+	if event.MoreFollow {
+		w.options.AfterIndex--
+		w.options.Skip = 1
 	}
-	if watch != nil {
-		w.ticket = idleWatches.put(watch, offered)
+	w.release()
+	response := responseFrom(event)
+	if wasAwaited {
+		response.Index = event.Node.ModifiedIndex - 1
 	}
-	return response, err
+	return response, nil
 }
 
-// Reads an event from a watch, or from a new one after start if that is nil. It also returns the watch that is then open, if any.
-func (w *watcher) read(ctx context.Context, native *etcd.Client, watch *etcd.Watcher, start uint64) (*etcd.Watcher, *etcd.Response, error) {
-	maybeStale := watch != nil // an open watch can keep one report of an outage between two calls
-	if watch == nil {
-		var err error
-		w.repeats, w.inherited = w.delivered, false
-		if watch, err = w.open(ctx, native, start); err != nil {
-			return watch, nil, err
+func (w *watcher) next(ctx context.Context, watched subject, start uint64) (*Response, error) {
+	event, err := w.read(ctx, watched, start)
+	if err != nil {
+		return nil, err
+	}
+	return responseFrom(event), nil
+}
+
+// Reads an event from the watch. If there is none, it opens one after start.
+func (w *watcher) read(ctx context.Context, watched subject, start uint64) (*etcd.Response, error) {
+	if w.watch == nil {
+		if err := w.open(ctx, watched, start); err != nil {
+			return nil, err
 		}
 	}
+	maybeStale := true // an open watch, also another watcher's, can keep one report of an outage between two calls
 	for {
-		switch event, err := watch.Next(ctx); {
-		case err == nil:
-			if w.advance(event) {
-				return watch, event, nil
-			}
-		case w.inherited && !isEndOfContext(err):
-			// The error may concern a time or an index before this watcher's.
-			watch.Stop()
-			return w.read(ctx, native, nil, start)
+		switch event, err := w.watch.Next(ctx); {
 		case isStall(err):
 			// The library pauses, and resumes at the same position.
-		case maybeStale && isUnavailable(err) && answers(ctx, native):
+		case maybeStale && isUnavailable(err) && answers(ctx, watched.native):
 			maybeStale = false // the original never sees an outage that was over before the call
 		default:
-			return watch, nil, err
+			return event, err
 		}
 	}
 }
 
-// Opens a watch after start, or from now on if that is 0. After an error, it also returns the watch if that is open.
-func (w *watcher) open(ctx context.Context, native *etcd.Client, start uint64) (*etcd.Watcher, error) {
-	watch, err := native.Watcher(w.key, &etcd.WatcherOptions{AfterIndex: start, Recursive: w.recursive})
-	if err != nil || start != 0 {
-		return watch, err
+// Opens a watch after start, or from now on if that is 0. It can be open despite an error.
+func (w *watcher) open(ctx context.Context, watched subject, start uint64) (err error) {
+	options := w.options
+	options.AfterIndex = start
+	if w.watch, err = watched.native.Watcher(w.key, &options); err != nil || start != 0 {
+		return err
 	}
-	if err := watch.Ready(ctx); !isStall(err) {
-		return watch, err
+	if err := w.watch.Ready(ctx); !isStall(err) {
+		return err
 	}
 	// Over v3, a member without a leader accepts no watch, which would then miss the first writes after the election.
-	start = subject{native: native, key: w.key}.storeIndex(ctx)
+	start = watched.storeIndex(ctx)
 	if start == 0 {
-		return watch, nil
+		return nil
 	}
-	watch.Stop()
-	return w.open(ctx, native, start)
+	w.release()
+	return w.open(ctx, watched, start)
+}
+
+func (w *watcher) release() {
+	if w.watch != nil {
+		w.watch.Stop()
+		w.watch = nil
+	}
 }
 
 // Says whether some member is there, but is silent or has no leader. The original does not notice that, and keeps waiting. It fails
@@ -183,25 +182,6 @@ func isStall(err error) bool {
 
 func isEndOfContext(err error) bool {
 	return errors.Is(err, etcd.ErrCanceled) || errors.Is(err, etcd.ErrDeadlineExceeded)
-}
-
-// Moves the position past an event, and says whether that is new to the program.
-func (w *watcher) advance(event *etcd.Response) bool {
-	index := event.Node.ModifiedIndex
-	if w.inherited && index <= w.afterIndex {
-		return false
-	}
-	w.inherited = false
-	if w.repeats > 0 && index == w.afterIndex+1 {
-		w.repeats--
-		return false
-	}
-	if event.MoreFollow {
-		w.afterIndex, w.delivered, w.repeats = index-1, w.delivered+1, 0
-	} else {
-		w.afterIndex, w.delivered, w.repeats = index, 0, 0
-	}
-	return true
 }
 
 func answers(ctx context.Context, native *etcd.Client) bool {

@@ -1,8 +1,10 @@
 package client
 
 import (
+	"bytes"
 	"context"
-	"runtime"
+	"io"
+	"net/http"
 	"testing"
 	"time"
 
@@ -23,8 +25,7 @@ func TestAStoppedWatchResumesInsideATransaction(t *testing.T) {
 		if event.Node.Key != want {
 			t.Fatalf("got %s, want %s", event.Node.Key, want)
 		}
-		idleWatches.take(w.(*watcher).ticket).Stop()
-		runtime.KeepAlive(w)
+		check(t, keys.(*keysAPI).client.cluster().native.SetHeader("x-read", want)) // It ends the lingering watch.
 	}
 }
 
@@ -56,18 +57,6 @@ func TestATakeoverInsideATransactionLosesNothing(t *testing.T) {
 	want(first, "/d/b", "/d/c")
 }
 
-func TestASuccessorInheritsNoError(t *testing.T) {
-	keys := keysAt(t, etcdtest.Start(t).Endpoint(), 3)
-	first, _ := set(t, keys, "/key"), set(t, keys, "/key")
-	native := keys.(*keysAPI).client.cluster().native
-	broken, err := native.Watcher("/key", nil)
-	check(t, err)
-	broken.Stop()
-	idleWatches.put(broken, offer{subject: subject{native: native, key: "/key"}, first: first, last: first})
-	_, err = keys.Watcher("/key", &WatcherOptions{AfterIndex: first}).Next(testContext(t))
-	check(t, err)
-}
-
 func TestAnEventFromTheHistoryKeepsItsIndex(t *testing.T) {
 	endpoint := etcdtest.Start(t).Endpoint()
 	keys, writer := keysAt(t, endpoint, 3), keysAt(t, endpoint, 3)
@@ -84,28 +73,56 @@ func TestAnEventFromTheHistoryKeepsItsIndex(t *testing.T) {
 }
 
 func TestALongLivedWatcherKeepsItsWatch(t *testing.T) {
-	keys := keysAt(t, etcdtest.Start(t).Endpoint(), 3)
-	for _, endsInTimeout := range []bool{false, true} {
-		w := keys.Watcher("/key", &WatcherOptions{AfterIndex: set(t, keys, "/key")}).(*watcher)
-		for i := 0; i < 2; i++ {
-			set(t, keys, "/key")
-			_, err := w.Next(testContext(t))
+	ctx, keys := testContext(t), keysAt(t, etcdtest.Start(t).Endpoint(), 3)
+	w := keys.Watcher("/key", &WatcherOptions{AfterIndex: set(t, keys, "/key")})
+	for _, wantsWatch := range []bool{false, true, true} {
+		set(t, keys, "/key")
+		_, err := w.Next(ctx)
+		check(t, err)
+		if hasWatch := w.(*watcher).watch != nil; hasWatch != wantsWatch {
+			t.Fatalf("it has a watch: %t, want %t", hasWatch, wantsWatch)
+		}
+	}
+}
+
+func hasWatches(t *testing.T, endpoint string) bool {
+	response, err := http.Get(endpoint + "/metrics")
+	check(t, err)
+	defer response.Body.Close()
+	metrics, err := io.ReadAll(response.Body)
+	check(t, err)
+	return !bytes.Contains(metrics, []byte("\netcd_debugging_mvcc_watcher_total 0\n"))
+}
+
+func TestTheWatchOfAFirstNextClosesByItselfAndMissesNothing(t *testing.T) {
+	endpoint := etcdtest.Start(t).Endpoint()
+	ctx, keys := testContext(t), keysAt(t, endpoint, 3)
+	index := set(t, keys, "/key")
+	var watchers []Watcher
+	for _, afterIndex := range []uint64{index - 1, index, 0} {
+		w := keys.Watcher("/key", &WatcherOptions{AfterIndex: afterIndex})
+		patience := time.Second
+		if afterIndex == index-1 {
+			patience = time.Minute
+		}
+		limited, cancel := context.WithTimeout(ctx, patience)
+		if _, err := w.Next(limited); err != context.DeadlineExceeded {
 			check(t, err)
 		}
-		if endsInTimeout {
-			ctx, cancel := context.WithTimeout(context.Background(), 20*time.Millisecond)
-			w.Next(ctx)
-			cancel()
-		}
-		set(t, keys, "/key")
-		_, err := keys.Watcher("/key", &WatcherOptions{AfterIndex: w.afterIndex}).Next(testContext(t))
+		cancel()
+		watchers = append(watchers, w)
+	}
+	for hasWatches(t, endpoint) {
+		check(t, ctx.Err())
+		time.Sleep(100 * time.Millisecond)
+	}
+	later := set(t, keys, "/key")
+	for i, w := range watchers {
+		event, err := w.Next(ctx)
 		check(t, err)
-		if watch := idleWatches.take(w.ticket); watch != nil {
-			watch.Stop()
-		} else {
-			t.Error("the watch was taken; after a timeout:", endsInTimeout)
+		if event.Node.ModifiedIndex != later {
+			t.Errorf("watcher %d has the event %d, want %d", i, event.Node.ModifiedIndex, later)
 		}
-		runtime.KeepAlive(w)
 	}
 }
 

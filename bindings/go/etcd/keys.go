@@ -5,6 +5,7 @@ import "C"
 
 import (
 	"context"
+	"errors"
 	"time"
 )
 
@@ -15,7 +16,9 @@ func (c *Client) Get(ctx context.Context, key string, options *GetOptions) (*Res
 	cOptions, err := options.c()
 	defer C.etcd_get_options_free(cOptions)
 	cKey := a.text("key", key)
-	return c.keys(ctx, &a, err, func(context *C.etcd_context) *C.etcd_future {
+	return c.keys(ctx, &a, err, func(context cContext, response **C.etcd_response, cErr cError) C.etcd_status {
+		return C.etcd_keys_get(c.c, context, cKey, cOptions, response, cErr)
+	}, func(context cContext) cFuture {
 		return C.etcd_keys_get_async(c.c, context, cKey, cOptions)
 	})
 }
@@ -28,7 +31,9 @@ func (c *Client) Set(ctx context.Context, key, value string, options *SetOptions
 	defer C.etcd_set_options_free(cOptions)
 	cKey := a.text("key", key)
 	cValue, length := a.bytes(value)
-	return c.keys(ctx, &a, err, func(context *C.etcd_context) *C.etcd_future {
+	return c.keys(ctx, &a, err, func(context cContext, response **C.etcd_response, cErr cError) C.etcd_status {
+		return C.etcd_keys_set(c.c, context, cKey, cValue, length, cOptions, response, cErr)
+	}, func(context cContext) cFuture {
 		return C.etcd_keys_set_async(c.c, context, cKey, cValue, length, cOptions)
 	})
 }
@@ -39,7 +44,9 @@ func (c *Client) Create(ctx context.Context, key, value string) (*Response, erro
 	defer a.free()
 	cKey := a.text("key", key)
 	cValue, length := a.bytes(value)
-	return c.keys(ctx, &a, nil, func(context *C.etcd_context) *C.etcd_future {
+	return c.keys(ctx, &a, nil, func(context cContext, response **C.etcd_response, cErr cError) C.etcd_status {
+		return C.etcd_keys_create(c.c, context, cKey, cValue, length, response, cErr)
+	}, func(context cContext) cFuture {
 		return C.etcd_keys_create_async(c.c, context, cKey, cValue, length)
 	})
 }
@@ -50,7 +57,9 @@ func (c *Client) Update(ctx context.Context, key, value string) (*Response, erro
 	defer a.free()
 	cKey := a.text("key", key)
 	cValue, length := a.bytes(value)
-	return c.keys(ctx, &a, nil, func(context *C.etcd_context) *C.etcd_future {
+	return c.keys(ctx, &a, nil, func(context cContext, response **C.etcd_response, cErr cError) C.etcd_status {
+		return C.etcd_keys_update(c.c, context, cKey, cValue, length, response, cErr)
+	}, func(context cContext) cFuture {
 		return C.etcd_keys_update_async(c.c, context, cKey, cValue, length)
 	})
 }
@@ -63,7 +72,9 @@ func (c *Client) CreateInOrder(ctx context.Context, dir, value string, options *
 	defer C.etcd_create_in_order_options_free(cOptions)
 	cDir := a.text("dir", dir)
 	cValue, length := a.bytes(value)
-	return c.keys(ctx, &a, err, func(context *C.etcd_context) *C.etcd_future {
+	return c.keys(ctx, &a, err, func(context cContext, response **C.etcd_response, cErr cError) C.etcd_status {
+		return C.etcd_keys_create_in_order(c.c, context, cDir, cValue, length, cOptions, response, cErr)
+	}, func(context cContext) cFuture {
 		return C.etcd_keys_create_in_order_async(c.c, context, cDir, cValue, length, cOptions)
 	})
 }
@@ -75,7 +86,9 @@ func (c *Client) Delete(ctx context.Context, key string, options *DeleteOptions)
 	cOptions, err := options.c(&a)
 	defer C.etcd_delete_options_free(cOptions)
 	cKey := a.text("key", key)
-	return c.keys(ctx, &a, err, func(context *C.etcd_context) *C.etcd_future {
+	return c.keys(ctx, &a, err, func(context cContext, response **C.etcd_response, cErr cError) C.etcd_status {
+		return C.etcd_keys_delete(c.c, context, cKey, cOptions, response, cErr)
+	}, func(context cContext) cFuture {
 		return C.etcd_keys_delete_async(c.c, context, cKey, cOptions)
 	})
 }
@@ -91,8 +104,10 @@ func (c *Client) KeepKeyAlive(ctx context.Context, key, prevValue string, ttl ti
 	})
 }
 
-// A call that brings a response. What was wrong with its arguments ends it before it begins.
-func (c *Client) keys(ctx context.Context, a *arguments, err error, begin func(*C.etcd_context) *C.etcd_future) (*Response, error) {
+// A call that brings a response. It blocks if it is alone, for the reason that request gives. What was wrong with its arguments
+// ends it before it begins.
+func (c *Client) keys(ctx context.Context, a *arguments, err error, block func(cContext, **C.etcd_response, cError) C.etcd_status,
+	begin func(cContext) cFuture) (*Response, error) {
 	if err == nil {
 		err = a.err
 	}
@@ -100,9 +115,16 @@ func (c *Client) keys(ctx context.Context, a *arguments, err error, begin func(*
 		return nil, err
 	}
 	var response *C.etcd_response
-	err = c.do(ctx, begin, func(future *C.etcd_future, cErr **C.etcd_error) C.etcd_status {
-		return C.etcd_future_take_response(future, &response, cErr)
-	})
+	isAlone := c.requests.Add(1) == 1
+	defer c.requests.Add(-1)
+	if isAlone {
+		err = c.blockNow(ctx, a, func(context cContext, cErr cError) C.etcd_status { return block(context, &response, cErr) })
+	}
+	if !isAlone || errors.Is(err, ErrWouldDeadlock) { // inside a hook; nothing was sent
+		err = c.do(ctx, begin, func(future cFuture, cErr cError) C.etcd_status {
+			return C.etcd_future_take_response(future, &response, cErr)
+		})
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -156,14 +156,23 @@ type WatcherOptions struct {
 
 	NoStream    bool          // over v2, one request for each event, for proxies that buffer
 	IdleTimeout time.Duration // within which a silent member is left; 0: 10 s; negative: never
+
+	// Linger is for a program that makes a watcher for each event. After Stop, the watch stays open for this long, and the watcher
+	// that goes on from there takes it over. 0: a second, if the watcher had an AfterIndex and has given one event.
+	Linger time.Duration
+	Skip   uint64 // the events of the index after AfterIndex to leave out, to go on inside a transaction: see Response.MoreFollow
 }
 
-func (o *WatcherOptions) c() *C.etcd_watcher_options {
+func (o *WatcherOptions) c(a *arguments) *C.etcd_watcher_options {
 	if o == nil {
 		return nil
 	}
 	c := C.etcd_watcher_options_new()
 	C.etcd_watcher_options_set_after_index(c, C.uint64_t(o.AfterIndex))
+	C.etcd_watcher_options_set_skip(c, C.uint64_t(o.Skip))
+	if C.etcd_watcher_options_set_linger_ms(c, milliseconds(o.Linger)) != C.ETCD_OK {
+		a.refuse("Linger: is negative or more than a day")
+	}
 	C.etcd_watcher_options_set_recursive(c, flag(o.Recursive))
 	C.etcd_watcher_options_set_resync(c, flag(o.Resync))
 	C.etcd_watcher_options_set_stream(c, flag(!o.NoStream))

@@ -20,7 +20,7 @@ type Watcher struct {
 func (c *Client) Watcher(key string, options *WatcherOptions) (*Watcher, error) {
 	var a arguments
 	defer a.free()
-	cKey, cOptions := a.text("key", key), options.c()
+	cKey, cOptions := a.text("key", key), options.c(&a)
 	defer C.etcd_watcher_options_free(cOptions)
 	var watcher *C.etcd_watcher
 	err := c.direct(&a, func(cErr cError) C.etcd_status {

@@ -379,6 +379,8 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "etcd_watcher_options_new": (c_void_p,),
     "etcd_watcher_options_free": (None, c_void_p),
     "etcd_watcher_options_set_after_index": (c_int32, c_void_p, c_uint64),
+    "etcd_watcher_options_set_skip": (c_int32, c_void_p, c_uint64),
+    "etcd_watcher_options_set_linger_ms": (c_int32, c_void_p, c_int64),
     "etcd_watcher_options_set_recursive": (c_int32, c_void_p, c_int),
     "etcd_watcher_options_set_resync": (c_int32, c_void_p, c_int),
     "etcd_watcher_options_set_stream": (c_int32, c_void_p, c_int),

@@ -14,6 +14,20 @@ class DroppedTest < V3Test
     RUBY
   end
 
+  # Over v2 each open watch has a connection. The first watcher is long paused when it is read again.
+  def test_a_watcher_for_each_event_does_not_use_up_the_descriptors
+    assert_equal "true", output_of(<<~RUBY)
+      Process.setrlimit(:NOFILE, 100)
+      keys = EtcdClient::Client.new(url).keys
+      index = keys.set(key, "before").index
+      watchers = Array.new(150) do |number|
+        keys.set(key, number.to_s)
+        keys.watch(key, after_index: index).tap { |watcher| index = watcher.next(timeout: 30).node.modified_index }
+      end
+      print watchers.first.first(149).map { |event| event.node.value.to_i } == (1..149).to_a
+    RUBY
+  end
+
   def test_dropped_watchers_and_mirrors_are_collected
     assert_operator Integer(output_of(<<~RUBY)), :<, 50
       kv = EtcdClient::Client.new(url).kv

@@ -3,6 +3,7 @@
 use std::ffi::{c_char, c_int, c_void};
 use std::ptr;
 use std::sync::Arc;
+use std::time::Duration;
 
 use super::response::{ResponseObject, etcd_response, put_event};
 use crate::capi::border::call::Subject;
@@ -88,6 +89,41 @@ pub unsafe extern "C" fn etcd_watcher_options_set_after_index(
     index: u64,
 ) -> etcd_status {
     guard::set(options, |options| options.after_index = index)
+}
+
+/// Leaves out the first `count` events of the index that follows that of etcd_watcher_options_set_after_index. So a
+/// watcher can go on inside a transaction of v3, whose events share one index: see etcd_response_more_follow. Has no effect
+/// over v2, or on a watch that begins now. Default: 0.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_watcher_options_set_skip(options: *mut etcd_watcher_options, count: u64) -> etcd_status {
+    guard::set(options, |options| options.skip = count)
+}
+
+/// For a program that makes a watcher for each event. After the watcher is stopped or freed, its watch stays open for `ms`
+/// milliseconds, and then pauses: see etcd_watcher_next. A watcher that has given no event also pauses that long after a
+/// wait has ended. With 0, the default, a watch stays for a second if its watcher had an after_index and has given exactly
+/// one event, and otherwise ends with its watcher.
+///
+/// A new watcher of the same client takes an open or paused watch over at its first read, if it has the same key and other
+/// options and goes on exactly where the former one has stopped. A client keeps up to 32 such watches. It ends them when its
+/// endpoints, credentials or headers are set.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ms is negative or more than a day.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_watcher_options_set_linger_ms(
+    options: *mut etcd_watcher_options,
+    ms: i64,
+) -> etcd_status {
+    guard::change(options, |options| {
+        let linger = timeout_from_ms("ms", ms)?;
+        if linger > Some(Duration::from_secs(24 * 60 * 60)) {
+            return Err(Error::invalid_argument("ms", "is more than a day"));
+        }
+        options.linger = linger;
+        Ok(())
+    })
 }
 
 /// If `on` is non-zero, also watches everything below the key, except hidden keys (names that begin with _).
@@ -225,6 +261,10 @@ pub unsafe extern "C" fn etcd_watcher_ready_async(
 /// Events arrive in index order, without duplicates or gaps, whichever member serves them. Between calls they are
 /// buffered up to a limit. A reader that stays too slow gets ETCD_API_EVENT_INDEX_CLEARED (or a resync), never a gap.
 ///
+/// While more than 32 watchers of a client are between two calls, each new watch pauses the one that has been unread for
+/// longest. A paused watch has no buffer and no connection. The next call resumes it from etcd's history, and gets every event
+/// or that error.
+///
 /// An error neither ends the watch nor loses events. The next call resumes at the same position, after a delay of up to
 /// 3 seconds that prevents a busy loop while the cluster is down. Only ETCD_ERR_CLOSED and ETCD_ERR_PANIC are final,
 /// and ETCD_ERR_INTERNAL if it reports that the watch has ended. Some errors recur on every call, because the watch
@@ -319,8 +359,7 @@ pub unsafe extern "C" fn etcd_watcher_stop(watcher: *mut etcd_watcher, timeout_m
 /// returns ETCD_ERR_CLOSED. May be called from any thread, before or after the client is freed. In a forked child, an
 /// inherited watcher is left untouched.
 ///
-/// If the watcher had an after_index and has given exactly one event, its watch stays open for a second after it is
-/// stopped or freed. A new watcher of the same client that goes on after that event takes it over at its first read.
+/// The watch can stay open for the next watcher: see etcd_watcher_options_set_linger_ms.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_free(watcher: *mut etcd_watcher) {
     guard::infallible((), || {

@@ -2,47 +2,46 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
 
 use tokio_util::sync::DropGuard;
 
 use super::lifecycle::Lifecycle;
 use super::{Source, Watcher};
+use crate::client::Client;
 use crate::client::dispatcher::Dispatcher;
-use crate::client::idle_watches::IdleWatch;
-use crate::client::{Client, idle_watches};
+use crate::client::idle_watches::{LingeringWatch, Ticket};
 use crate::cluster::config::Protocol;
 use crate::cluster::membership::state::Need;
 use crate::cluster::watch::inbox::Contents;
+use crate::cluster::watch::place::Place;
 use crate::cluster::watch::start::Start;
 use crate::cluster::watch::{Events, report};
 use crate::common::backoff::pauses;
 use crate::common::error::{Error, Result};
-use crate::common::mutex::Mutex;
+use crate::common::status::Status;
 use crate::compat::watch::CompatWatch;
+use crate::rt::clock;
 use crate::rt::future::BoxFuture;
 use crate::types::keys::WatchOptions;
-use crate::types::response::{Action, Response};
+use crate::types::response::Response;
 use crate::types::value::{Claim, Receive, Value};
 use crate::v2::watch::follower::HttpWatch;
 use crate::v2::watch::opening::WatchedKey;
 use crate::{compat, v2};
 
+/// How long the watch of a watcher that was made for one event stays open, unless the application says otherwise.
+const DEFAULT_LINGER: Duration = Duration::from_secs(1);
+
 pub type KeysWatcher = Watcher<KeysSource>;
 
 pub struct KeysSource {
     subject: Subject,
-    read: Mutex<Read>,
+    /// How many events the application has taken. It changes only under the lock of the inbox.
+    taken: AtomicU64,
     /// That of the client's idle watches when the watch began.
     generation: AtomicU64,
-}
-
-/// What the application has taken. Only a watcher that was made for one event is expected to have a successor.
-#[derive(Clone, Copy)]
-enum Read {
-    Nothing,
-    /// The only event of this index.
-    One(u64),
-    Other,
+    ticket: Ticket,
 }
 
 #[derive(Clone)]
@@ -71,7 +70,12 @@ impl Watcher<KeysSource> {
                 subject.start_over_v3 = compat::watch::add_start(cluster, key, subject.options.recursive);
             }
         }
-        let source = KeysSource { subject, read: Mutex::new(Read::Nothing), generation: AtomicU64::default() };
+        let source = KeysSource {
+            subject,
+            taken: AtomicU64::default(),
+            generation: AtomicU64::default(),
+            ticket: Ticket::default(),
+        };
         Ok(Watcher::of(lifecycle, source))
     }
 }
@@ -88,6 +92,7 @@ impl Source for KeysSource {
     }
 
     fn task(&self, dispatcher: Dispatcher, inbox: Arc<Events>) -> BoxFuture<'static, ()> {
+        inbox.lock().place = Place::at_start(&self.subject.options);
         Box::pin(follow(self.subject.clone(), dispatcher, inbox))
     }
 
@@ -96,36 +101,61 @@ impl Source for KeysSource {
     }
 
     fn take(&self, contents: &mut Contents<Response>, receive: Receive<'_, Response>) -> Result<()> {
-        let mut index = None;
-        contents.take(&mut |event| {
-            let is_whole_change = !event.more_follow() && event.action() != Action::Resync;
-            index = event.node().filter(|_| is_whole_change).map(|node| node.modified_index);
-            receive(event)
-        })?;
-        let mut read = self.read.lock();
-        *read = index.filter(|_| matches!(*read, Read::Nothing)).map_or(Read::Other, Read::One);
+        let place = contents.items().next().map_or(contents.place, |event| contents.place.past(event));
+        contents.take(receive)?;
+        contents.place = place;
+        self.taken.fetch_add(1, Ordering::Relaxed);
         Ok(())
     }
 
     fn take_over(&self, client: &Client) -> Option<(Arc<Events>, DropGuard)> {
         self.generation.store(client.idle_watches.generation(), Ordering::Relaxed);
-        client.idle_watches.take(&self.subject.key, &self.subject.options).map(|idle| (idle.inbox, idle.task))
+        let watch = client.idle_watches.take_over(&self.subject.key, &self.subject.options)?;
+        Some((watch.inbox, watch.task))
+    }
+
+    fn on_reader_change(&self, lifecycle: &Lifecycle, inbox: &Arc<Events>) {
+        lifecycle.client.idle_watches.update(&self.ticket, inbox, || {
+            let mut contents = inbox.lock();
+            if lifecycle.is_stopped() || !contents.readers.is_empty() {
+                return false;
+            }
+            // The program may have given the wait up for good. An event that is at hand counts as its result.
+            if let Some(linger) = self.subject.options.linger
+                && self.taken.load(Ordering::Relaxed) == 0
+                && contents.is_empty()
+            {
+                contents.pause_at(clock::now() + linger);
+            }
+            true
+        });
     }
 
     fn on_end(&self, client: &Client, inbox: &Arc<Events>, task: DropGuard) {
+        client.idle_watches.update(&self.ticket, inbox, || false);
+        let Some(place) = place_for_successor(&inbox.lock()) else { return };
         let Subject { key, options, .. } = &self.subject;
-        // This comes first, because only then can nothing more be taken.
-        if options.after_index == 0 || !inbox.lock().is_idle() {
-            return;
-        }
-        let Read::One(after_index) = *self.read.lock() else { return };
-        let options = WatchOptions { after_index, ..*options };
-        idle_watches::offer(
-            client,
-            IdleWatch { key: key.clone(), options, inbox: inbox.clone(), task },
-            self.generation.load(Ordering::Relaxed),
-        );
+        let was_for_one_event = options.after_index != 0 && self.taken.load(Ordering::Relaxed) == 1;
+        let linger = match options.linger {
+            Some(linger) => linger,
+            None if was_for_one_event => DEFAULT_LINGER,
+            None => return,
+        };
+        let watch = LingeringWatch {
+            key: key.clone(),
+            options: WatchOptions { after_index: place.after_index, skip: place.skip, ..*options },
+            inbox: inbox.clone(),
+            task,
+            pauses_at: clock::now() + linger,
+        };
+        client.idle_watches.offer(watch, self.generation.load(Ordering::Relaxed));
     }
+}
+
+/// None if an event may still be taken, or the watch has met another failure than an outage.
+fn place_for_successor(contents: &Contents<Response>) -> Option<Place> {
+    let is_sound = contents.failure().is_none_or(|error| error.status() == Status::Cluster);
+    Some(contents.place).filter(|place| place.is_known() && contents.is_unused() && is_sound)
 }
 
 /// Runs until it is dropped, or until the keeper of the v3 stream is gone. Each API's future is boxed separately, so

@@ -5,7 +5,7 @@
 //!
 //! Start reading at `Watcher::next`. `keys.rs` and `kv.rs` have the tasks, and `cluster/watch/inbox.rs` decides what a
 //! call returns. A watcher starts and stops through `lifecycle.rs`, and `push.rs` delivers its events to a callback.
-//! `client/idle_watches.rs` lets a watch outlive its watcher.
+//! `client/idle_watches.rs` lets a watch outlive its watcher, and pauses those that nobody reads.
 //! Reconnects are in `v2/watch/follower.rs` and `v3/watch/keeper.rs`.
 
 pub mod keys;
@@ -57,6 +57,9 @@ pub trait Source: Send + Sync + 'static {
     /// Calls `Contents::take`, and records how far the application has read.
     fn take(&self, contents: &mut Contents<Self::Item>, receive: Receive<'_, Self::Item>) -> Result<()>;
 
+    /// A reader has come or gone.
+    fn on_reader_change(&self, _lifecycle: &Lifecycle, _inbox: &Arc<Inbox<Self::Item>>) {}
+
     /// The application has ended the watcher. Its task runs until `_task` is dropped.
     fn on_end(&self, _client: &Client, _inbox: &Arc<Inbox<Self::Item>>, _task: DropGuard) {}
 
@@ -92,7 +95,7 @@ impl<S: Source> Watcher<S> {
 
     /// Waits for the next item, and passes it to `receive`. After an error that is not final, the next call resumes at
     /// the same position.
-    pub fn next(&self, context: Option<&Context>, receive: Receive<'_, S::Item>) -> Result<()> {
+    pub fn next(self: &Arc<Self>, context: Option<&Context>, receive: Receive<'_, S::Item>) -> Result<()> {
         // A call that may not block must not take the item of a ready future.
         callback::check_may_block()?;
         let _entered = self.lifecycle.enter();
@@ -191,11 +194,12 @@ impl<S: Source> Watcher<S> {
         S::into_value(Box::new(move |receive| claim.take(receive)))
     }
 
-    fn enter(&self, reader: Reader, context: Option<&Context>) -> Result<ReadGuard<S::Item>> {
+    fn enter(self: &Arc<Self>, reader: Reader, context: Option<&Context>) -> Result<ReadGuard<S>> {
         self.ensure_active(context, None)?;
         // Checked again under the lock, because the inbox of a stopped watcher may be its successor's.
         let call = self.inbox().read(|contents| self.ensure_running().and_then(|()| contents.enter(reader)))?;
-        Ok(ReadGuard { inbox: self.inbox().clone(), call })
+        self.source.on_reader_change(&self.lifecycle, self.inbox());
+        Ok(ReadGuard { watcher: self.clone(), call })
     }
 
     /// Starts the watch, and waits until `poll` has a result.
@@ -268,14 +272,16 @@ impl<S: Source> Watcher<S> {
 }
 
 /// Lets the next reader in when it is dropped.
-struct ReadGuard<T> {
-    inbox: Arc<Inbox<T>>,
+struct ReadGuard<S: Source> {
+    watcher: Arc<Watcher<S>>,
     call: u64,
 }
 
-impl<T> Drop for ReadGuard<T> {
+impl<S: Source> Drop for ReadGuard<S> {
     fn drop(&mut self) {
-        self.inbox.lock().leave(self.call);
+        let inbox = self.watcher.inbox();
+        inbox.lock().leave(self.call);
+        self.watcher.source.on_reader_change(&self.watcher.lifecycle, inbox);
     }
 }
 
@@ -284,7 +290,10 @@ struct ReadyGuard<'a, T>(&'a Inbox<T>);
 
 impl<T> ReadyGuard<'_, T> {
     fn new(inbox: &Inbox<T>) -> ReadyGuard<'_, T> {
-        inbox.lock().ready_calls += 1;
+        inbox.read(|contents| {
+            contents.ready_calls += 1;
+            contents.resume();
+        });
         ReadyGuard(inbox)
     }
 }

@@ -2,10 +2,12 @@
 //! Each task has its own limit on what it puts here.
 
 use std::collections::VecDeque;
+use std::task::Waker;
 use std::time::Instant;
 
 use tokio::sync::Notify;
 
+use super::place::Place;
 use super::readers::{Reader, Readers};
 use crate::cluster::retry::may_be_starting;
 use crate::common::error::{Error, Result};
@@ -42,6 +44,9 @@ impl<T> Inbox<T> {
             claims: 0,
             first_valid_claim: 0,
             waits_for_ready,
+            place: Place::default(),
+            pauses_at: None,
+            awaits_pause: None,
         };
         Inbox {
             contents: Mutex::new(contents),
@@ -130,6 +135,12 @@ pub struct Contents<T> {
     first_valid_claim: u64,
     /// Whether calls wait through an outage. A callback still hears of it.
     waits_for_ready: bool,
+    /// How far the application has read. Like the two fields below, it serves only the keys API.
+    pub place: Place,
+    /// When the watch pauses, unless a reader comes first.
+    pauses_at: Option<Instant>,
+    /// The task, to be woken when that time is set.
+    awaits_pause: Option<Waker>,
 }
 
 pub struct Queued<T> {
@@ -176,6 +187,31 @@ impl<T> Contents<T> {
         self.weight
     }
 
+    pub fn items(&self) -> impl Iterator<Item = &T> {
+        self.items.iter().map(|queued| &queued.item)
+    }
+
+    pub fn discard_items(&mut self) {
+        self.items = VecDeque::new();
+        self.weight = 0;
+    }
+
+    pub fn is_pause_due(&self) -> bool {
+        self.pauses_at.is_some_and(|at| at <= clock::now()) && self.is_unused() && self.ready_calls == 0
+    }
+
+    /// Returns the time of the pause if that is still to come. `task` is woken when it is set.
+    pub fn await_pause(&mut self, task: &Waker) -> Option<Instant> {
+        if !self.awaits_pause.as_ref().is_some_and(|known| known.will_wake(task)) {
+            self.awaits_pause = Some(task.clone());
+        }
+        self.pauses_at.filter(|at| *at > clock::now())
+    }
+
+    pub fn failure(&self) -> Option<&Error> {
+        self.failure.as_ref().map(|failure| &failure.error)
+    }
+
     pub fn unreported_failure(&self) -> Option<&Error> {
         self.failure.as_ref().filter(|failure| !failure.is_reported).map(|failure| &failure.error)
     }
@@ -193,6 +229,7 @@ impl<T> Contents<T> {
         let keeps_claims = matches!(reader, Reader::Future { .. });
         let call = self.readers.enter(reader)?;
         self.is_awaited = !self.readers.is_callback();
+        self.resume();
         if !keeps_claims {
             (self.claims, self.first_valid_claim) = (0, call);
         }
@@ -206,6 +243,19 @@ impl<T> Contents<T> {
     pub fn leave(&mut self, call: u64) {
         self.readers.leave(call);
         self.is_awaited &= !self.readers.is_empty();
+    }
+
+    /// Lets the watch pause at this time, or at an earlier one that is set already.
+    pub fn pause_at(&mut self, at: Instant) {
+        self.pauses_at = Some(self.pauses_at.map_or(at, |earlier| earlier.min(at)));
+        if let Some(task) = self.awaits_pause.take() {
+            task.wake();
+        }
+    }
+
+    /// Ends a pause, or calls it off.
+    pub fn resume(&mut self) {
+        self.pauses_at = None;
     }
 
     /// Ok if there is an item to take. None if the reader has to wait.
@@ -269,9 +319,9 @@ impl<T> Contents<T> {
         self.failure.as_ref().filter(|failure| failure.is_final && failure.is_reported).map(|failure| &failure.error)
     }
 
-    /// Whether it has no reader, no claim and no failure.
-    pub fn is_idle(&self) -> bool {
-        self.readers.is_empty() && self.claims == 0 && self.failure.is_none()
+    /// Whether it has no reader and no claim.
+    pub fn is_unused(&self) -> bool {
+        self.readers.is_empty() && self.claims == 0
     }
 
     fn has_unclaimed_item(&self) -> bool {

@@ -4,9 +4,11 @@
 //! Main types: `Inbox` (what a watcher of either API has received).
 //!
 //! Start reading at `inbox.rs`. `readers.rs` admits one reader at a time. `start.rs` keeps a new watch from missing the
-//! next write of its client.
+//! next write of its client. `pause.rs` stops a watch that nobody reads, and `place.rs` says where it resumes.
 
 pub mod inbox;
+pub mod pause;
+pub mod place;
 pub mod readers;
 pub mod start;
 
@@ -27,19 +29,20 @@ use crate::types::response::Response;
 /// The inbox of a watcher of the keys API.
 pub type Events = Inbox<Response>;
 
-/// An empty inbox always accepts one event, whatever its weight.
+/// An inbox is full once it has reached either limit, so it accepts one event of any weight.
 const MAX_EVENTS: usize = 1024;
 const MAX_WEIGHT: usize = 8 << 20;
 
-/// Waits for room, and adds the event. A slow reader thus makes the task stop reading from the server.
+/// Adds the event, and waits for room for the next. A slow reader thus makes the task stop reading from the server.
+/// In this order, a pause cannot come between the watch's step past the event and its arrival in the inbox.
 pub async fn deliver(events: &Events, event: Response) {
     let weight = event.weight();
-    events.until_room(|contents| has_room(contents, weight)).await;
     events.fill(|contents| contents.add(event, weight));
+    events.until_room(has_room).await;
 }
 
-fn has_room<T>(contents: &Contents<T>, weight: usize) -> bool {
-    contents.is_empty() || (contents.len() < MAX_EVENTS && contents.weight().saturating_add(weight) <= MAX_WEIGHT)
+fn has_room<T>(contents: &Contents<T>) -> bool {
+    contents.len() < MAX_EVENTS && contents.weight() < MAX_WEIGHT
 }
 
 /// A reader that returns during an outage cuts the backoff to this length.
@@ -75,7 +78,7 @@ mod tests {
     fn events_that_fit(weight: usize) -> usize {
         let inbox = Inbox::new(false);
         let mut contents = inbox.lock();
-        while has_room(&contents, weight) {
+        while has_room(&contents) {
             contents.add((), weight);
         }
         contents.len()

@@ -9,6 +9,7 @@ mod changes;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
 
+use std::pin::pin;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -22,8 +23,9 @@ use super::{State, keys};
 use crate::cluster::Cluster;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::watch::inbox::Contents;
+use crate::cluster::watch::place::Place;
 use crate::cluster::watch::start::Start;
-use crate::cluster::watch::{Events, deliver, report};
+use crate::cluster::watch::{Events, deliver, pause, report};
 use crate::common::backoff::{Backoff, pauses};
 use crate::common::error::{Error, Quoted, Result};
 use crate::common::log::Level;
@@ -31,6 +33,7 @@ use crate::common::memory;
 use crate::common::memory::over_limit_message;
 use crate::common::status::Status;
 use crate::rt::clock;
+use crate::rt::future::{First, first};
 use crate::types::keys::{GetOptions, OwnedOperation, WatchOptions};
 use crate::types::kv::events::{EVENTS, Event, Events as Batch};
 use crate::types::kv::options::{Front, WatchSettings};
@@ -51,6 +54,8 @@ pub struct CompatWatch {
     options: WatchOptions,
     events: Arc<Events>,
     watch: KvWatch,
+    /// The events before it have gone into the inbox. The position of `watch` is ahead of it during a batch.
+    delivered: Place,
     /// Set after an auth failure: the user may be permitted to see only the watched keys themselves.
     is_restricted: bool,
     pauses: Backoff,
@@ -81,6 +86,7 @@ impl CompatWatch {
             state,
             key,
             tree_key,
+            delivered: Place::at_start(&options),
             options,
             events,
             watch,
@@ -89,18 +95,30 @@ impl CompatWatch {
         })
     }
 
-    /// Runs until the client closes. Rare paths are boxed to keep the future small, since a watch is mostly idle.
+    /// Follows the key until the client closes, except while the watch is paused.
     pub async fn run(&mut self) {
-        let mut begins_now = self.options.after_index == 0;
+        let events = self.events.clone();
         loop {
-            let mut delivered = self.watch.position();
+            let paused = first(pin!(self.follow()), pin!(pause::begin(&events))).await;
+            let First::Right(unread) = paused else { return };
+            self.delivered = unread.unwrap_or(self.delivered);
+            self.retry();
+            pause::end(&events).await;
+        }
+    }
+
+    /// Rare paths are boxed to keep the future small, since a watch is mostly idle.
+    async fn follow(&mut self) {
+        let mut begins_now = !self.delivered.is_known();
+        loop {
+            self.note_position();
             let update = if std::mem::take(&mut begins_now) {
                 Box::pin(self.watch.next_from_now()).await
             } else {
                 self.watch.next().await
             };
             let result = match update {
-                Ok(Update::Events(batch)) => self.on_batch(batch, &mut delivered).await,
+                Ok(Update::Events(batch)) => self.on_batch(batch).await,
                 Ok(Update::TooSlow) => {
                     // Wait for the reader, or the new subscription would overflow at once.
                     self.events.until(Contents::is_empty).await;
@@ -114,31 +132,37 @@ impl CompatWatch {
                 Err(_) if self.watch.has_ended() && self.watch.details.lost.is_none() => return,
                 Err(error) => {
                     // A watch from now on can have found its position meanwhile.
-                    delivered = self.watch.position();
+                    self.note_position();
                     Box::pin(self.on_error(error)).await
                 }
             };
             if let Err(error) = result {
-                self.retry_after(delivered);
+                self.retry();
                 Box::pin(report(&self.events, &mut self.pauses, error)).await;
             }
         }
     }
 
-    fn retry_after(&mut self, revision: i64) {
-        self.watch.retry(range(&self.tree_key, self.is_restricted, self.options.recursive), revision);
+    fn note_position(&mut self) {
+        self.delivered = self.delivered.moved_to(index(self.watch.position()));
     }
 
-    /// Moves `delivered` past each revision whose events the reader has all got.
-    async fn on_batch(&mut self, batch: Batch, delivered: &mut i64) -> Result<()> {
+    /// Gives the subscription up. The next one begins with the first revision that is not wholly delivered.
+    fn retry(&mut self) {
+        let range = range(&self.tree_key, self.is_restricted, self.options.recursive);
+        self.watch.retry(range, revision(self.delivered.after_index));
+    }
+
+    async fn on_batch(&mut self, batch: Batch) -> Result<()> {
+        let delivered = revision(self.delivered.after_index);
         // One list, because a revision may span several chunks.
-        let events = memory::collect(batch.iter().filter(|event| event.entry.mod_revision > *delivered), EVENTS)?;
+        let events = memory::collect(batch.iter().filter(|event| event.entry.mod_revision > delivered), EVENTS)?;
         let changes = self.visible_changes(&events).map_err(|error| self.at_member(error))?;
         let lifetimes = changes::fetch_lifetimes(&self.api, &self.state, &changes).await?;
-        let nodes = Nodes { root: &self.api.config().keys.root, lifetimes: &lifetimes };
+        let cluster = self.api.caller.cluster.clone();
+        let nodes = Nodes { root: &cluster.config.keys.root, lifetimes: &lifetimes };
         for changes in changes.chunk_by(|left, right| left.revision() == right.revision()) {
             self.deliver(changes, &nodes).await.map_err(|error| self.at_member(error))?;
-            *delivered = changes.first().map_or(*delivered, Change::revision);
         }
         self.pauses.reset();
         Ok(())
@@ -162,17 +186,24 @@ impl CompatWatch {
         }
     }
 
-    /// Delivers the changes of one revision.
-    async fn deliver(&self, changes: &[Change<'_>], nodes: &Nodes<'_>) -> Result<()> {
+    /// Delivers the changes of one revision, apart from those before `delivered`.
+    async fn deliver(&mut self, changes: &[Change<'_>], nodes: &Nodes<'_>) -> Result<()> {
+        let revision = changes.first().map_or(0, |change| index(change.revision()));
+        self.delivered = self.delivered.moved_to(revision.saturating_sub(1));
         let config = self.api.config();
         for (number, change) in (1..).zip(changes) {
+            if number <= self.delivered.skip {
+                continue;
+            }
             if change.size() > config.max_body {
                 let text = format!("an event of {} is {}", self.tree_key.key(), over_limit_message(config.max_body));
                 return Err(Error::new(Status::TooLarge, text));
             }
             let event = change.event(nodes, self.watch.details.cluster_id, config.keys.new_keys_as_set)?;
-            deliver(&self.events, event.with_more_follow(number < changes.len())).await;
+            self.delivered.skip = number;
+            deliver(&self.events, event.with_more_follow(number < changes.len() as u64)).await;
         }
+        self.delivered = Place::after(revision);
         Ok(())
     }
 
@@ -192,7 +223,7 @@ impl CompatWatch {
             let error = refused::watch_error(&refused.0, &refused.1, &self.tree_key);
             return Err(self.api.cluster().explain_denial(error, &|| format!("watch {}", Quoted(self.key.as_bytes()))));
         }
-        self.retry_after(self.watch.position());
+        self.retry();
         Ok(())
     }
 
@@ -234,6 +265,7 @@ impl CompatWatch {
             Err(error) => return Err(error),
         }?;
         self.watch.continue_after_state(revision(state.index()));
+        self.delivered = Place::after(state.index());
         deliver(&self.events, state).await;
         Ok(())
     }

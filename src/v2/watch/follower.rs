@@ -1,6 +1,7 @@
 //! The task of a v2 watcher: keeps a watch open at some member and queues its events. After a cleared history it
 //! reports the error, or delivers the whole state and continues from its index.
 
+use std::pin::pin;
 use std::sync::Arc;
 
 use super::event;
@@ -16,7 +17,7 @@ use crate::cluster::reconnector;
 use crate::cluster::reconnector::Reconnector;
 use crate::cluster::watch::inbox::Contents;
 use crate::cluster::watch::start::Start;
-use crate::cluster::watch::{Events, deliver, report};
+use crate::cluster::watch::{Events, deliver, pause, report};
 use crate::common::backoff::pauses;
 use crate::common::error::{Effect, Error, Quoted, Result};
 use crate::common::faults;
@@ -27,6 +28,7 @@ use crate::net::body::StreamingResponse;
 use crate::net::http::headers::Name;
 use crate::net::message::{HttpResponse, Target};
 use crate::rt::clock;
+use crate::rt::future::{First, first};
 use crate::types::keys::{GetOptions, Operation, WatchOptions};
 use crate::types::response::Response;
 use crate::v2::attempt::HttpAttempt;
@@ -115,10 +117,20 @@ impl HttpWatch {
         }
     }
 
-    /// Follows the key until it is dropped.
-    ///
-    /// A task is as large as its largest state, and a watch is idle most of the time, so all rare steps are boxed.
+    /// Follows the key until it is dropped, except while the watch is paused.
     pub async fn run(&mut self) {
+        let events = self.events.clone();
+        loop {
+            let paused = first(pin!(self.follow()), pin!(pause::begin(&events))).await;
+            if let First::Right(Some(place)) = paused {
+                self.position.go_back(place.after_index);
+            }
+            pause::end(&events).await;
+        }
+    }
+
+    /// A task is as large as its largest state, and a watch is idle most of the time, so all rare steps are boxed.
+    async fn follow(&mut self) {
         loop {
             match self.follow_once().await {
                 Ok(true) => {}

@@ -145,6 +145,11 @@ impl Position {
         self.after_gap.is_some()
     }
 
+    /// Goes back to after `index`, for events that were discarded unread.
+    pub fn go_back(&mut self, index: u64) {
+        *self = Position { highest: self.highest, ..Position::after(index) };
+    }
+
     /// Restarts the position after a snapshot at `index` has been delivered.
     pub fn on_snapshot(&mut self, index: u64) {
         let next = index.checked_add(1);

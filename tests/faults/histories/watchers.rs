@@ -161,7 +161,8 @@ impl<'a> Plan<'a> {
 
     fn watch(&self, client: &Client, after_index: u64) -> Watcher {
         let &Plan { stream, resync, target: Target { key, recursive, .. }, .. } = self;
-        let options = Watch { after_index, recursive: *recursive, stream, resync, idle_timeout_ms: 1000 };
+        let options =
+            Watch { after_index, recursive: *recursive, stream, resync, idle_timeout_ms: 1000, ..Watch::default() };
         client.watch(key, &options).expect("a watcher")
     }
 

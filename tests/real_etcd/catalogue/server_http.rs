@@ -125,7 +125,8 @@ fn watching() -> Reply {
 }
 
 /// As Go watches: one request for each event.
-const AS_GO: Watch = Watch { after_index: 0, recursive: false, resync: false, stream: false, idle_timeout_ms: 0 };
+const AS_GO: Watch =
+    Watch { after_index: 0, skip: 0, recursive: false, resync: false, stream: false, idle_timeout_ms: 0, linger_ms: 0 };
 
 #[test]
 fn serve_keys_watch() {

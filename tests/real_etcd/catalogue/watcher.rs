@@ -10,7 +10,8 @@ use etcd_test_support::{Place, Reply, ScriptedServer};
 use crate::scripted::indexed;
 
 /// As Go watches: one request for each event. This library's default is a stream.
-const AS_GO: Watch = Watch { after_index: 0, recursive: false, resync: false, stream: false, idle_timeout_ms: 0 };
+const AS_GO: Watch =
+    Watch { after_index: 0, skip: 0, recursive: false, resync: false, stream: false, idle_timeout_ms: 0, linger_ms: 0 };
 
 const PATIENCE_MS: i64 = 20_000;
 

@@ -364,6 +364,8 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_watcher_options_new: [[], :pointer],
     etcd_watcher_options_free: [[:pointer], :void],
     etcd_watcher_options_set_after_index: [%i[pointer uint64], :int32],
+    etcd_watcher_options_set_skip: [%i[pointer uint64], :int32],
+    etcd_watcher_options_set_linger_ms: [%i[pointer int64], :int32],
     etcd_watcher_options_set_recursive: [%i[pointer int], :int32],
     etcd_watcher_options_set_resync: [%i[pointer int], :int32],
     etcd_watcher_options_set_stream: [%i[pointer int], :int32],

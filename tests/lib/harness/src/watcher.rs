@@ -9,15 +9,25 @@ use crate::{Failure, Future, Response, c};
 #[derive(Debug, Clone, Copy)]
 pub struct Watch {
     pub after_index: u64,
+    pub skip: u64,
     pub recursive: bool,
     pub resync: bool,
     pub stream: bool,
     pub idle_timeout_ms: i64,
+    pub linger_ms: i64,
 }
 
 impl Default for Watch {
     fn default() -> Watch {
-        Watch { after_index: 0, recursive: false, resync: false, stream: true, idle_timeout_ms: 10_000 }
+        Watch {
+            after_index: 0,
+            skip: 0,
+            recursive: false,
+            resync: false,
+            stream: true,
+            idle_timeout_ms: 10_000,
+            linger_ms: 0,
+        }
     }
 }
 
@@ -36,6 +46,8 @@ impl Client {
         unsafe {
             let options = etcd_watcher_options_new();
             assert_eq!(etcd_watcher_options_set_after_index(options, watch.after_index), 0);
+            assert_eq!(etcd_watcher_options_set_skip(options, watch.skip), 0);
+            assert_eq!(etcd_watcher_options_set_linger_ms(options, watch.linger_ms), 0);
             assert_eq!(etcd_watcher_options_set_recursive(options, watch.recursive.into()), 0);
             assert_eq!(etcd_watcher_options_set_resync(options, watch.resync.into()), 0);
             assert_eq!(etcd_watcher_options_set_stream(options, watch.stream.into()), 0);

@@ -1,13 +1,13 @@
 //! A watcher of the keys API over v3 delivers each change, or reports a gap.
 
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, KvPut, Set, Txn, Watch, Watcher};
+use etcd_test_harness::{KvPut, Set, Watch, Watcher};
 use etcd_test_simulation::etcd::messages::WatchRequest;
 use etcd_test_simulation::etcd::messages::watch_request::RequestUnion;
 use etcd_test_simulation::etcd::{Rules, Treatment, Version};
 use etcd_test_simulation::machine::{Process, now};
 use etcd_test_simulation::network::{self, Condition};
-use etcd_test_simulation::world::{Setup, World, simulate, sleep};
+use etcd_test_simulation::world::{Setup, simulate, sleep};
 
 use crate::fixture::*;
 use crate::watch_restores::{change, restore};
@@ -182,77 +182,6 @@ fn a_watcher_goes_on_when_its_cluster_returns() {
     });
 }
 
-fn read_one(client: &Client, key: &str, after_index: u64) -> u64 {
-    index(client.watch(key, &Watch { after_index, ..recursive(false) }).expect("a watcher").next_within(1000))
-}
-
-fn watches_created(world: &World) -> usize {
-    asked(world).iter().filter(|(.., asked)| matches!(asked, Asked::WatchFrom(_))).count()
-}
-
-#[test]
-fn a_new_watcher_for_each_event_takes_over_the_watch_of_the_last() {
-    on_cluster(|world| {
-        let (client, written) = (client_of(world, &[0]), [(); 20].map(|()| write(world, "new")));
-        written.into_iter().for_each(|index| assert_eq!(read_one(&client, "/k", index - 1), index));
-        let index = write(world, "between two watchers");
-        assert_eq!((read_one(&client, "/k", index - 1), watches_created(world)), (index, 1));
-        sleep(ms(1100));
-        let index = write(world, "after the watch has ended");
-        assert_eq!((read_one(&client, "/k", index - 1), watches_created(world)), (index, 2));
-        client.set_endpoints(&world.endpoints[..1]).expect("set");
-        let index = write(world, "perhaps in another cluster");
-        assert_eq!((read_one(&client, "/k", index - 1), watches_created(world)), (index, 3));
-    });
-}
-
-#[test]
-fn a_watcher_of_other_events_takes_over_nothing() {
-    on_cluster(|world| {
-        let client = client_of(world, &[0]);
-        let [a, b, c] = ["/d/a", "/e/b", "/d/c"].map(|key| index(client.set(key, "v")));
-        let both = client.kv().commit(&Txn::new().put("/d/x", "1").put("/d/y", "1")).expect("a commit").revision as u64;
-        let last = index(client.set("/d/z", "v"));
-        for (key, after, expected) in
-            [("/d", FIRST, a), ("/d", FIRST, a), ("/e", a, b), ("/d", c, both), ("/d", both, last)]
-        {
-            assert_eq!(read_one(&client, key, after), expected);
-        }
-        let flat = client.watch("/d", &Watch { after_index: a, ..Watch::default() }).expect("a watcher");
-        assert_eq!(flat.next_within(300).expect_err("no event").status, ETCD_ERR_DEADLINE_EXCEEDED);
-    });
-}
-
-#[test]
-fn a_stopped_watcher_stays_stopped_beside_its_successor() {
-    on_cluster(|world| {
-        let (client, written) = (client_of(world, &[0]), [(); 2].map(|()| write(world, "new")));
-        let first = client.watch("/k", &Watch { after_index: FIRST, ..recursive(false) }).expect("a watcher");
-        assert_eq!(index(first.next_within(1000)), written[0]);
-        first.stop(0);
-        let second = client.watch("/k", &Watch { after_index: written[0], ..recursive(false) }).expect("a watcher");
-        assert_eq!(first.next_within(1000).expect_err("stopped").status, ETCD_ERR_CLOSED);
-        assert_eq!(index(second.next_within(1000)), written[1]);
-        assert_eq!(first.next_within(1000).expect_err("still stopped").status, ETCD_ERR_CLOSED);
-        drop(first);
-        sleep(ms(3000));
-        let later = write(world, "later");
-        assert_eq!(index(second.next_within(1000)), later);
-        assert_eq!(watches_created(world), 1);
-    });
-}
-
-#[test]
-fn a_watch_is_not_taken_over_for_another_user() {
-    simulate(Setup { has_users: true, ..Setup::default() }, |world| {
-        let (client, written) = (client_of(world, &[0]), [(); 2].map(|()| write(world, "new")));
-        assert_eq!(read_one(&client, "/k", written[0] - 1), written[0]);
-        let watcher = client.watch("/k", &Watch { after_index: written[0], ..recursive(false) }).expect("a watcher");
-        client.set_credentials("stranger", "wrong").expect("set");
-        assert_eq!(watcher.next_within(5000).expect_err("no such user").api_code, 110);
-    });
-}
-
 #[test]
 fn a_watcher_from_now_on_has_what_is_written_while_its_stream_is_opened() {
     on_cluster(|world| {
@@ -287,7 +216,7 @@ fn so_has_a_watcher_whose_user_may_read_only_the_contents_of_the_directory() {
 #[test]
 fn a_watcher_of_small_values_asks_for_no_fragments() {
     on_cluster(|world| {
-        read_one(&client_of(world, &[0]), "/k", 1);
+        index(client_of(world, &[0]).watch("/k", &recursive(false)).expect("a watcher").next_within(1000));
         let requests = world.etcd.requests();
         let create = requests.iter().find(|it| Asked::of(it) == Asked::WatchFrom(FIRST)).expect("a watch");
         let create = decode::<WatchRequest>(create).request_union;

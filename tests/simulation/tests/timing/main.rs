@@ -16,6 +16,7 @@ mod fixture;
 mod health;
 mod hedging;
 mod holders;
+mod idle_watches;
 mod keys_costs;
 mod keys_directories;
 mod keys_lifetimes;

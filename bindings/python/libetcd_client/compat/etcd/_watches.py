@@ -1,33 +1,34 @@
 """Watches that return one event each.
 
-Over v3, etcd takes up to 0.1 s to start a watch in the past, which is where a loop of them always is. And only a watcher knows how far
-a quiet watch has come, which a compaction would otherwise end. So a watcher is kept after a call, and serves the next for the same key.
+Each call has its own watcher. The library passes the watch on to the call that goes on from there, so a loop of them neither waits for
+etcd's history nor loses what a quiet watch knows of the store's progress.
 
 The events of a v3 transaction share one index. The thread that got the first gets the others when it asks for the next index. That is
-noted apart from the watchers, as the last step of a call, so neither an interrupt nor the loss of a watcher skips one.
+noted as the last step of a call, so an interrupt skips none.
 """
 
 from __future__ import annotations
 
-import itertools
-import os
 import threading
 import time
 from collections import OrderedDict
 from collections.abc import Iterator
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from typing import NamedTuple, NoReturn
 
-from ... import Context, DeadlineExceeded, Error, InvalidResponse, KeyNotFound, NotDirectory, Response
+from ... import Context, DeadlineExceeded, Error, InvalidResponse, KeyNotFound, NotDirectory, Response, Watcher
+from ..._library import lib
+from ..._options import watcher_options
+from ...errors import check
 from .._stalls import is_stall
 from ._connection import Connection
 from ._errors import EtcdConnectionFailed, EtcdWatchTimedOut, raise_translated
 from ._new_keys import NewKeys
 from ._result import EtcdResult, result_of
 
-# A kept watcher goes on collecting events, and over v2 it has a connection of its own.
-MAX_KEPT = 32
-_MAX_IDLE_SECONDS = 60
+# How long a watch stays open after its call. A caller without an index may never ask for the next one.
+_LINGER_MS = 60_000
+_LINGER_MS_WITHOUT_INDEX = 1000
 _MAX_UNFINISHED = 1024
 
 
@@ -42,67 +43,19 @@ class _Place(NamedTuple):
     at: int
     number: int = 0  #: of the events before it that have the same index
 
-
-class _Cursor:
-    """A watcher, and the place from which it still has all events."""
-
-    def __init__(self, connection: Connection, subject: _Subject, index: int) -> None:
-        # To the library "after 0" is the present, and no key is ever written at index 1.
-        self.watcher = connection.native.keys.watch(subject.key, recursive=subject.recursive, after_index=max(index - 1, 1) if index else 0)
-        self.subject = subject
-        self.place = _Place(index)
-        self.kept_at = 0.0
-
-    def serves(self, wanted: _Place) -> bool:
-        """The rest of a transaction stays for whoever has had its start, because etcd may have compacted it since."""
-        return self.place == wanted if self.place.number else self.place <= wanted
-
-    def next(self, wanted: _Place, deadline: float | None) -> Response:
-        while True:
-            event = self.watcher.next(timeout=_time_left(deadline))
-            index = event.index if event.node is None else event.node.modified_index
-            found = self.place if self.place.at == index else _Place(index)
-            self.place = _Place(index, found.number + 1) if event.more_follow else _Place(index + 1)
-            if found >= wanted:
-                return event
-
-
-class _Shelf:
-    """The watchers of one process that no call is using, the oldest first."""
-
-    def __init__(self) -> None:
-        self._mutex = threading.Lock()
-        self.cursors: list[_Cursor] = []
-
-    def take(self, subject: _Subject, wanted: _Place) -> _Cursor | None:
-        """Takes the nearest, which leaves the others to the threads that are further behind."""
-        with self._mutex:
-            fitting = [cursor for cursor in self.cursors if cursor.subject == subject and cursor.serves(wanted)]
-            if not fitting:
-                return None
-            nearest = max(fitting, key=lambda cursor: cursor.place)
-            self.cursors.remove(nearest)
-            return nearest
-
-    def put(self, cursor: _Cursor) -> None:
-        cursor.kept_at = now = time.monotonic()
-        with self._mutex:
-            # Those with the rest of a transaction are the last to go.
-            finished = [one for one in self.cursors if not one.place.number]
-            dropped = [one for one in finished if now - one.kept_at > _MAX_IDLE_SECONDS]
-            if not dropped and len(self.cursors) >= MAX_KEPT:
-                dropped = (finished or self.cursors)[:1]
-            self.cursors = [*(one for one in self.cursors if one not in dropped), cursor]
-        for one in dropped:
-            one.watcher.stop()
+    def past(self, event: Response) -> _Place:
+        index = event.index if event.node is None else event.node.modified_index
+        if not event.more_follow:
+            return _Place(index + 1)
+        return _Place(index, self.number + 1 if index == self.at else 1)
 
 
 class Watches:
     """An index is that of the first event that is wanted; 0 means the next to happen."""
 
     def __init__(self, connection: Connection, new_keys: NewKeys) -> None:
-        self._connection, self._new_keys = connection, new_keys
-        self._shelves: dict[int, _Shelf] = {}  # by process, because watchers stay with the parent of a fork
+        self._connection = connection
+        self._new_keys = new_keys
         # For a thread and a subject, the next event of the transaction of which it has had a part.
         self._unfinished: OrderedDict[tuple[int, _Subject], _Place] = OrderedDict()
 
@@ -110,33 +63,32 @@ class Watches:
         """Waits for an event. Without `keep`, no further call for this key is expected."""
         subject = _Subject(key, recursive)
         reader = threading.get_ident(), subject
-        shelf = self._shelf() if keep else None
+        wanted = self._wanted(reader, index)
+        deadline = None if timeout is None else time.monotonic() + timeout
         try:
-            cursor, result = self._first(subject, self._wanted(reader, index), timeout, shelf)
+            with self._watcher(subject, wanted, deadline, keep=keep) as watcher:
+                event = self._next(watcher, deadline)
+                result = result_of(event)
         except DeadlineExceeded as error:
             raise EtcdWatchTimedOut(f"Watch timed out: no event of {key} has come within {timeout} s", cause=error) from None
         except Error as error:
             _raise_for_watch(error)
-        place = cursor.place
-        # A caller without an index may never ask for the next one, so only the rest of a transaction is kept for it.
-        _put_away(cursor, shelf if index or place.number else None)
-        self._note_delivery(reader, place)
+        self._note_delivery(reader, wanted.past(event))
         return result
 
     def all(self, key: str, recursive: bool, index: int) -> Iterator[EtcdResult]:
         """Holds its watcher between the events."""
         subject = _Subject(key, recursive)
         reader = threading.get_ident(), subject
+        place = self._wanted(reader, index)
         try:
-            cursor, result = self._first(subject, self._wanted(reader, index), None, self._shelf())
-            while True:
-                try:
-                    self._note_delivery(reader, cursor.place)
+            with self._watcher(subject, place, None, keep=True) as watcher:
+                while True:
+                    event = self._next(watcher, None)
+                    result = result_of(event)
+                    place = place.past(event)
+                    self._note_delivery(reader, place)
                     yield result
-                except BaseException:
-                    cursor.watcher.stop()
-                    raise
-                result = self._next(cursor, cursor.place, None, self._shelf())
         except Error as error:
             _raise_for_watch(error)
 
@@ -153,79 +105,61 @@ class Watches:
         elif reader in self._unfinished:
             del self._unfinished[reader]
 
-    def _shelf(self) -> _Shelf:
-        return self._shelves.setdefault(os.getpid(), _Shelf())
+    @contextmanager
+    def _watcher(self, subject: _Subject, wanted: _Place, deadline: float | None, *, keep: bool) -> Iterator[Watcher]:
+        self._connection.confirm_cluster(_time_left(deadline))
+        watcher = self._open(subject, wanted, _LINGER_MS if keep else 0) if wanted.at else self._from_now(subject, deadline)
+        try:
+            yield watcher
+        finally:
+            watcher.stop()
 
-    def _first(self, subject: _Subject, wanted: _Place, timeout: float | None, shelf: _Shelf | None) -> tuple[_Cursor, EtcdResult]:
-        """The first event of a call, from a kept watcher or a new one."""
-        deadline = None if timeout is None else time.monotonic() + timeout
-        for failures in itertools.count():
-            kept = None if shelf is None else shelf.take(subject, wanted)
-            try:
-                self._connection.confirm_cluster(_time_left(deadline))
-            except BaseException as error:
-                if kept is not None:  # through an outage it stays for a later call, and does not count as idle
-                    _put_away(kept, shelf if isinstance(error, Error) else None)
-                raise
-            if kept is None:
-                break
-            if failures > 1:  # the first may tell of an outage that is over, but this watcher fails while etcd answers
-                kept.watcher.stop()
-                break
-            try:
-                return kept, self._next(kept, wanted, deadline, shelf)
-            except DeadlineExceeded:
-                raise
-            except ConnectionError:
-                continue
-            except Error as error:
-                if _is_store_replaced(error) and kept.place == wanted:  # a new watcher would wait in silence for the old store's index
-                    raise
-                break  # it may have lost only history from before the index
-        cursor = _Cursor(self._connection, subject, wanted.at) if wanted.at else self._from_now(subject, deadline)
-        return cursor, self._next(cursor, wanted, deadline, shelf)
+    def _open(self, subject: _Subject, wanted: _Place, linger_ms: int) -> Watcher:
+        # To the library "after 0" is the present, and no key is ever written at index 1.
+        after_index = max(wanted.at - 1, 1) if wanted.at else 0
+        options = watcher_options(after_index, subject.recursive, resync=False, stream=None, idle_timeout=None)
+        check(lib.etcd_watcher_options_set_skip(options, wanted.number))
+        check(lib.etcd_watcher_options_set_linger_ms(options, linger_ms))
+        return Watcher(self._connection.native.keys._core, subject.key, options, is_from_now=not after_index)
 
-    def _from_now(self, subject: _Subject, deadline: float | None) -> _Cursor:
+    def _from_now(self, subject: _Subject, deadline: float | None) -> Watcher:
         """A watch that cannot begin without a leader would miss the first writes after the election. So it gets its member's index."""
-        cursor = _Cursor(self._connection, subject, 0)
+        watcher = self._open(subject, _Place(0), _LINGER_MS_WITHOUT_INDEX)
         limit = Context(timeout=_time_left(deadline))
         try:
-            cursor.watcher.ready(context=limit)
-            return cursor
+            watcher.ready(context=limit)
+            return watcher
         except BaseException as error:
-            cursor.watcher.stop()
+            watcher.stop()
             if not (isinstance(error, Error) and is_stall(error)):
                 raise
         try:
             reached = self._connection.wait(lambda: self._connection.native.keys.get(subject.key, quorum=False, context=limit)).index
         except (KeyNotFound, NotDirectory) as missing:
             reached = missing.api_index
-        return _Cursor(self._connection, subject, reached + 1)
+        return self._open(subject, _Place(reached + 1), _LINGER_MS_WITHOUT_INDEX)
 
-    def _next(self, cursor: _Cursor, wanted: _Place, deadline: float | None, shelf: _Shelf | None) -> EtcdResult:
-        """If it raises, the watcher is on the shelf or stopped."""
+    def _next(self, watcher: Watcher, deadline: float | None) -> Response:
+        def read() -> Response:
+            return watcher.next(timeout=_time_left(deadline))
+
         try:
-            event = self._connection.accept(self._connection.wait(lambda: cursor.next(wanted, deadline)))
-            return result_of(self._new_keys.notice(self._connection.native, event))
-        except BaseException as error:
-            # After an interrupt, the watcher may have passed an event that its place has not.
-            is_intact = isinstance(error, Error) and isinstance(error, (DeadlineExceeded, ConnectionError))
-            _put_away(cursor, shelf if is_intact else None)
+            try:
+                event = self._connection.wait(read)
+            except ConnectionError:
+                # A watch that was open before this call may tell of an outage that is over.
+                self._connection.confirm_cluster(_time_left(deadline))
+                event = self._connection.wait(read)
+        except InvalidResponse as error:
             if _is_store_replaced(error):
                 with suppress(Error):
                     self._connection.confirm_cluster(_time_left(deadline), always=True)
             raise
+        return self._new_keys.notice(self._connection.native, self._connection.accept(event))
 
 
 def _time_left(deadline: float | None) -> float | None:
     return None if deadline is None else max(deadline - time.monotonic(), 0.001)
-
-
-def _put_away(cursor: _Cursor, shelf: _Shelf | None) -> None:
-    if shelf is not None and cursor.place.at:
-        shelf.put(cursor)
-    else:
-        cursor.watcher.stop()
 
 
 def _is_store_replaced(error: BaseException) -> bool:

@@ -28,6 +28,14 @@ def empty(server):
     server.start()
 
 
+def test_a_loop_keeps_its_watch_and_so_outlasts_a_compaction(side):
+    indexes = [side.client.write(side.key, number).modifiedIndex for number in range(20)]
+    assert side.client.watch(side.key, indexes[0]).value == "0"
+    with Client(side.server.url) as native:
+        native.kv.compact(indexes[-1])
+    assert [side.client.watch(side.key, index).value for index in indexes[1:]] == [str(number) for number in range(1, 20)]
+
+
 def test_a_quiet_watch_keeps_its_progress_through_an_outage(side, relay_to):
     """etcd tells all watchers of a client at once how far they have come, so the witness shows when the kept one knows."""
     relay = relay_to(side)
@@ -40,13 +48,10 @@ def test_a_quiet_watch_keeps_its_progress_through_an_outage(side, relay_to):
         wait_until(lambda: witness.revision >= reached)
     relay.cut()
     for watch in client.watch, lambda *arguments: next(client.eternal_watch(*arguments)):
-        client._watches._shelf().cursors[0].kept_at -= 3600  # the outage is long
         with pytest.raises(etcd.EtcdConnectionFailed) as caught:
             watch(side.key, index)
         assert caught.type is etcd.EtcdConnectionFailed
     relay.mend()
-    other = side.client.write(f"{side.root}/other", "")
-    client.watch(other.key, index=other.modifiedIndex)  # which drops the watchers that have long been idle
     side.client.write(side.key, "new")
     assert client.watch(side.key, index=index).value == "new"
 

@@ -1,29 +1,14 @@
-"""Watches that return one event, loops of them, and the watchers that the layer keeps for those."""
+"""Watches that return one event, and loops of them."""
 
 import os
 from concurrent.futures import wait
 from itertools import islice
 
 import pytest
-from libetcd_client import Client, ClusterError, Txn
-from libetcd_client.compat.etcd import _new_keys, _watches
+from libetcd_client import Client, ClusterError, Txn, Watcher
+from libetcd_client.compat.etcd import _new_keys
 
 from .support import PATIENCE, in_background
-
-
-@pytest.fixture
-def watchers(monkeypatch):
-    """Every watcher that the layer opens in this test. A stopped one gets the attribute `is_stopped`."""
-    opened, open_cursor = [], _watches._Cursor.__init__
-
-    def record(cursor, *arguments):
-        open_cursor(cursor, *arguments)
-        watcher, stop = cursor.watcher, cursor.watcher.stop
-        watcher.stop = lambda: (stop(), setattr(watcher, "is_stopped", True))
-        opened.append(watcher)
-
-    monkeypatch.setattr(_watches._Cursor, "__init__", record)
-    return opened
 
 
 def follow(client, key, index, length):
@@ -89,34 +74,14 @@ def test_threads_that_share_a_client_each_get_every_event(side):
     assert [one.result(PATIENCE) for one in followers] == [[str(number) for number in range(30)]] * 4
 
 
-def test_a_loop_needs_one_watcher(layer_side, watchers):
-    indexes = [layer_side.client.write(layer_side.key, number).modifiedIndex for number in range(20)]
-    assert follow(layer_side.client, layer_side.key, indexes[0], 20) == [str(number) for number in range(20)]
-    assert len(watchers) == 1
-
-
-def test_an_outage_that_a_kept_watcher_has_seen_is_not_reported_later(layer_side, watchers):
-    def report_outage(**_):
+def test_an_outage_that_is_over_is_not_reported(layer_side, monkeypatch):
+    def report_outage(*_, **__):
+        monkeypatch.undo()
         raise ClusterError("no endpoint has answered")
 
-    first, second = (layer_side.client.write(layer_side.key, value).modifiedIndex for value in "ab")
-    layer_side.client.watch(layer_side.key, index=first)
-    watchers[0].next = report_outage
-    assert layer_side.client.watch(layer_side.key, index=second).value == "b"
-    assert watchers[0].is_stopped
-
-
-def test_the_kept_watchers_are_few_and_recent(layer_side, watchers, monkeypatch):
-    def watch_another():
-        with pytest.raises(layer_side.etcd.EtcdWatchTimedOut):
-            layer_side.client.watch(f"{layer_side.key}{len(watchers)}", index=2**40, timeout=0.001)
-        return [watcher for watcher in watchers if not hasattr(watcher, "is_stopped")]
-
-    for _ in range(_watches.MAX_KEPT + 5):
-        running = watch_another()
-    assert running == watchers[5:]
-    monkeypatch.setattr(_watches, "_MAX_IDLE_SECONDS", 0)
-    assert watch_another() == watchers[-1:]
+    index = layer_side.client.write(layer_side.key, "a").modifiedIndex
+    monkeypatch.setattr(Watcher, "next", report_outage)
+    assert layer_side.client.watch(layer_side.key, index=index).value == "a"
 
 
 def test_a_loop_gets_all_events_of_a_transaction(v3_side):
@@ -141,17 +106,6 @@ def test_a_loop_that_begins_without_an_index_gets_the_rest_of_its_first_transact
         while not wait([following], timeout=0.01).done:
             native.kv.commit(Txn().put(f"{root}/a", "a").put(f"{root}/b", "b"))
     assert following.result() == ["a", "b", "a"]
-
-
-def test_abandoned_transactions_leave_room_for_a_loop(v3_side, watchers, monkeypatch):
-    monkeypatch.setattr(_watches, "MAX_KEPT", 1)
-    client, root = v3_side.client, v3_side.root
-    with Client(v3_side.server.url) as native:
-        index = native.kv.commit(Txn().put(f"{root}/a", "a").put(f"{root}/b", "b")).revision
-    follow(client, root, index, 1)
-    indexes = [client.write(v3_side.key, value).modifiedIndex for value in "cd"]
-    assert follow(client, v3_side.key, indexes[0], 2) == ["c", "d"]
-    assert len(watchers) == 2
 
 
 def test_index_1_is_the_beginning_until_the_history_is_lost(v3_side):
@@ -179,14 +133,13 @@ def test_a_forked_child_and_its_parent_both_go_on(layer_side):
     client, key = layer_side.client, layer_side.key
     first, second = (client.write(key, value).modifiedIndex for value in "ab")
     client.watch(key, index=first)
-    with client._watches._shelves[os.getpid()]._mutex:  # as another thread may hold it at that moment
-        child = os.fork()
-        if child == 0:
-            status = 1
-            try:
-                status = int(in_background(client.watch, key, index=second).result(PATIENCE).value != "b")
-            finally:
-                os._exit(status)
+    child = os.fork()
+    if child == 0:
+        status = 1
+        try:
+            status = int(in_background(client.watch, key, index=second).result(PATIENCE).value != "b")
+        finally:
+            os._exit(status)
     assert os.waitpid(child, 0)[1] == 0
     assert client.watch(key, index=second).value == "b"
 
