@@ -175,7 +175,7 @@ const SECTIONS: &[(&str, &str, &[&str])] = &[
     ("Leases", "etcd_lease_*", &["kv/lease"]),
     ("Sessions", "etcd_session_*", &["recipes/session"]),
     ("Registrations", "etcd_registration_*", &["recipes/registration"]),
-    ("Locks and leaders", "etcd_lock_*", &["recipes/lock", "recipes/lock_fence"]),
+    ("Locks and leaders", "etcd_lock_*", &["recipes/lock", "recipes/lock_fence", "recipes/lock_for_lease"]),
     ("Keys API: reading and writing", "etcd_keys_*", &["keys/mod"]),
     ("Keys API: responses", "etcd_response_*, etcd_node_*", &["keys/response"]),
     ("Keys API: options", "etcd_get_options_*, etcd_set_options_*", &["keys/options"]),

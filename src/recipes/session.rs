@@ -94,7 +94,18 @@ impl Session {
             return Err(error);
         }
         lease.ownership.count_loss_in(client.cluster.metrics.clone());
-        Ok(Arc::new(Session {
+        Ok(Session::new(client, lease, is_resumed))
+    }
+
+    /// For one call on a lease that the application renews and ends.
+    pub fn borrow(client: Arc<Client>, lease: i64) -> Arc<Session> {
+        let session = Session::new(client, Lease::borrowed(lease), false);
+        session.keep_lease_on_drop();
+        session
+    }
+
+    fn new(client: Arc<Client>, lease: Arc<Lease>, is_resumed: bool) -> Arc<Session> {
+        Arc::new(Session {
             client,
             handle_ownership: lease.ownership.child(),
             handle_life: HandleLife::default(),
@@ -103,7 +114,7 @@ impl Session {
             searched_names: FormerKeys::default(),
             revokes_on_drop: AtomicBool::new(true),
             former_keys: Arc::default(),
-        }))
+        })
     }
 
     pub fn client(&self) -> &Arc<Client> {

@@ -58,11 +58,16 @@ impl LockQueue {
             [.., b'/'] => {
                 Err(Error::invalid_argument("name", "ends in a slash; omit it, because the library adds one"))
             }
-            _ if name.len() > MAX_NAME_LEN => {
-                Err(Error::invalid_argument("name", format_args!("is longer than {MAX_NAME_LEN} bytes")))
-            }
-            _ => Ok(LockQueue { prefix: [name, b"/"].concat() }),
+            _ => LockQueue::with_any_name(name),
         }
+    }
+
+    /// Also takes the names that are most likely mistakes, as etcd's own services do.
+    pub fn with_any_name(name: &[u8]) -> Result<LockQueue> {
+        if name.len() > MAX_NAME_LEN {
+            return Err(Error::invalid_argument("name", format_args!("is longer than {MAX_NAME_LEN} bytes")));
+        }
+        Ok(LockQueue { prefix: [name, b"/"].concat() })
     }
 
     pub fn name(&self) -> &[u8] {

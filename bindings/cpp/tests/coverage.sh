@@ -15,7 +15,7 @@ c_only+='|etcd_client_request_timeout_ms'
 # They serve packages that cannot run a hook inside a callback of C.
 c_only+='|etcd_config_set_lazy_futures|etcd_future_call'
 # They serve the layers with the APIs of other clients.
-c_only+='|etcd_config_overrides|etcd_watcher_options_set_(skip|linger_ms)'
+c_only+='|etcd_config_overrides|etcd_lock_acquire_for_lease|etcd_watcher_options_set_(skip|linger_ms)'
 # The generated methods pass these settings by name, which gives a reason.
 c_only+='|etcd_config_add_ca_(file|pem)|etcd_config_set_(\w+_ms|max_\w+|keys_prefix|v3_root|namespace|receipts|wait_for_ready)'
 c_only+='|etcd_config_set_(operation_label|system_roots|client_cert_pem|server_name|insecure_skip_verify|quorum_reads)'

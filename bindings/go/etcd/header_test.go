@@ -24,6 +24,7 @@ var notCalled = map[string]string{
 	"Stop frees the watcher":          "watcher_stop kv_watcher_stop",
 	"Transact runs the loop in Go":    "kv_update kv_transact kv_change_put kv_change_delete",
 	"the forms with flags do it":      "lock_acquire lock_try client_lock client_try_lock",
+	"locks here have a session":       "lock_acquire_for_lease",
 	"FromEnv also takes a Config":     "client_from_env",
 	"FromEnv keeps the Config":        "config_read_env env_variable",
 	"etcd_config_set gives a reason": `config_add_endpoint config_add_ca_file config_add_ca_pem config_set_token config_set_proxy

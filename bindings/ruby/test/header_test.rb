@@ -19,7 +19,7 @@ class HeaderTest < Minitest::Test
     /\Aetcd_config_(add_\w+|set_(?!log|hook|lazy|dialer)\w+)\z/ => "etcd_config_set does it, and gives a reason",
     /\Aetcd_(client_from_env|config_read_env|env_variable)\z/ => "etcd_config_fill_from_env reads the variables, and keeps the settings",
     /\Aetcd_error_system_code\z/ => "it serves dialers, and the layers with the errors of other clients",
-    /\Aetcd_config_overrides\z/ => "it serves the layers with the APIs of other clients",
+    /\Aetcd_(config_overrides|lock_acquire_for_lease)\z/ => "it serves the layers with the APIs of other clients",
     /\Aetcd_watcher_options_set_(skip|linger_ms)\z/ => "they serve the layers with the APIs of other clients",
     /\Aetcd_error_message\z/ => "etcd_error_message_in has Ruby's words",
     /\Aetcd_config_set_log\z/ => "threads of the library cannot call Fiddle, so the log goes through a queue"

@@ -102,7 +102,7 @@ SECTIONS = [
     ),
     Section(
         "etcd_lock_acquire", "Locks", "let one process at a time do something",
-        files="recipes/lock.rs recipes/lock_fence.rs",
+        files="recipes/lock.rs recipes/lock_fence.rs recipes/lock_for_lease.rs",
     ),
     Section(
         "etcd_auth_enable", "Authentication", "switch users and passwords on and off",

@@ -6,6 +6,7 @@
 
 pub mod lock;
 pub mod lock_fence;
+pub mod lock_for_lease;
 pub mod mirror;
 pub mod registration;
 pub mod session;

@@ -98,7 +98,7 @@ impl Acquisition {
 
         let candidate = Candidate { api: &api, session: &session, lock_key: &lock_key, mode };
         match candidate.win(&mut entry, &value, entering).await {
-            Ok(Win { revision, rivals, awaited, deletion }) => {
+            Ok(Win { revision, rivals, awaited, deletion, .. }) => {
                 let entry = Mutex::new(Some(entry));
                 let lock = Arc::new(Lock {
                     session,
@@ -125,16 +125,18 @@ impl Acquisition {
     }
 }
 
-struct Candidate<'a> {
-    api: &'a Api,
-    session: &'a Session,
-    lock_key: &'a Arc<LockKey>,
-    mode: Mode,
+pub(super) struct Candidate<'a> {
+    pub api: &'a Api,
+    pub session: &'a Session,
+    pub lock_key: &'a Arc<LockKey>,
+    pub mode: Mode,
 }
 
-struct Win {
+pub(super) struct Win {
     /// The create revision of the entry.
-    revision: i64,
+    pub revision: i64,
+    /// A revision of the store at which the entry had no rival.
+    pub seen: i64,
     rivals: Vec<Section>,
     awaited: Vec<KeyValue>,
     deletion: EntryWatch,
@@ -151,7 +153,7 @@ struct Enqueued {
 }
 
 impl Candidate<'_> {
-    async fn win(&self, entry: &mut Entry, value: &[u8], entering: Entering<'_>) -> Result<Win> {
+    pub async fn win(&self, entry: &mut Entry, value: &[u8], entering: Entering<'_>) -> Result<Win> {
         let mut asked_at = clock::uptime();
         let Enqueued { revision, rivals, mut place, mut is_far_back } = self.enqueue(entry, value).await?;
         drop(entering);
@@ -183,7 +185,7 @@ impl Candidate<'_> {
         }
         // The answer may be older than the end of the session.
         self.session.handle_ownership().check()?;
-        Ok(Win { revision, rivals, awaited, deletion })
+        Ok(Win { revision, seen: place.seen, rivals, awaited, deletion })
     }
 
     /// Creates the entry or takes it over.
@@ -266,7 +268,7 @@ impl Candidate<'_> {
 }
 
 /// Removes the entry, or revokes the lock's own session. What takes too long continues in the background.
-async fn give_up(api: &Api, entry: Entry, own_session: Option<&Arc<Session>>) {
+pub(super) async fn give_up(api: &Api, entry: Entry, own_session: Option<&Arc<Session>>) {
     let api = api.with_context(within(None, Some(REMOVAL_WAIT)));
     let closing = own_session.and_then(|session| session.close().ok());
     let removed = entry.remove();
@@ -288,7 +290,7 @@ fn explain(session: &Session, error: Error) -> Error {
     }
 }
 
-fn warn_of_receipts(cluster: &Cluster, queue: &LockQueue) {
+pub(super) fn warn_of_receipts(cluster: &Cluster, queue: &LockQueue) {
     let receipts =
         cluster.receipt_range.as_ref().and_then(|range| range.start.strip_prefix(cluster.config.namespace.prefix()));
     if let Some(prefix) = receipts.filter(|prefix| queue.contains(prefix)) {

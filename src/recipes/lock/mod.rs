@@ -6,11 +6,13 @@
 //!
 //! Start reading at `acquire.rs`, then `entry.rs`. `turn.rs` finds the key that an acquisition may use, and
 //! `inherited.rs` the entries of a resumed session. `place.rs` reads where an entry stands, and `entry_watch.rs`
-//! notices its loss. `requests.rs` sends and watches for all of them.
+//! notices its loss. `requests.rs` sends and watches for all of them. `for_lease.rs` acquires a lock without a session
+//! of the application.
 
 mod acquire;
 mod entry;
 mod entry_watch;
+mod for_lease;
 mod inherited;
 mod place;
 mod requests;
@@ -23,6 +25,7 @@ use tokio_util::sync::CancellationToken;
 pub use self::acquire::{Acquisition, Owner};
 use self::entry::{Entry, Stored};
 use self::entry_watch::EntryWatch;
+pub use self::for_lease::acquire_for_lease;
 use self::requests::{Changes, read_until_answered, send, send_limited, wait};
 use super::request::with_timeout;
 use super::session::{EXPLANATION_TIMEOUT, Session};

@@ -5,7 +5,7 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::sync::{OwnedSemaphorePermit, RwLockReadGuard};
+use tokio::sync::{AcquireError, OwnedSemaphorePermit, RwLockReadGuard};
 
 use super::acquire::locked;
 use super::entry::Stored;
@@ -67,8 +67,12 @@ pub async fn take<'a>(
         Mode::Try => None,
     };
     let permit = behind_writers.wait(writers_key.turn.clone().acquire_owned()).await?;
-    let permit = permit.map_err(|_| Error::new(Status::Internal, "the turn of a lock's key is closed"))?;
+    let permit = permit.map_err(closed_turn)?;
     Ok((Turn { lock_key: writers_key.clone(), permit, stored: Stored::No }, entering))
+}
+
+pub fn closed_turn(_: AcquireError) -> Error {
+    Error::new(Status::Internal, "the turn of a lock's key is closed")
 }
 
 /// Numbers stay small and are used again, and yet a crowd of readers finds free ones in a few steps.

@@ -35,9 +35,19 @@ pub struct Lease {
 
 impl Lease {
     pub fn new(term: Term) -> Arc<Lease> {
+        Lease::with_ownership(term, Ownership::until(term.lost_at()))
+    }
+
+    /// A lease that the application renews. Its TTL is unknown, so it never counts as lost, and a cleanup gets the least time.
+    pub fn borrowed(id: i64) -> Arc<Lease> {
+        let term = Term { id, ttl: Duration::ZERO, sent_at: clock::uptime() };
+        Lease::with_ownership(term, Ownership::until(Duration::MAX))
+    }
+
+    fn with_ownership(term: Term, ownership: Ownership) -> Arc<Lease> {
         Arc::new(Lease {
             id: term.id,
-            ownership: Ownership::until(term.lost_at()),
+            ownership,
             session_cluster: OnceLock::new(),
             term: Mutex::new(term),
             is_gone: AtomicBool::new(false),

@@ -11,6 +11,7 @@ mod slow {
     mod endings;
     mod faults;
     mod fences;
+    mod for_lease;
     mod go;
     mod leaders;
     mod readers;

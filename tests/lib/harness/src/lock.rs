@@ -1,10 +1,11 @@
 //! Locks and leaders: `session.acquire(None, "name", "value")`.
 
-use std::ptr::null_mut;
+use std::ptr::{null, null_mut};
 
 use ::etcd_client::capi::border::error::etcd_error;
 use ::etcd_client::capi::recipes::lock::*;
 use ::etcd_client::capi::recipes::lock_fence::etcd_kv_txn_set_lock;
+use ::etcd_client::capi::recipes::lock_for_lease::etcd_lock_acquire_for_lease;
 
 use crate::calls::is_asynchronous;
 use crate::client::{outcome, raw};
@@ -145,6 +146,15 @@ impl Client {
         // SAFETY: everything lives for the call.
         lock_result(|out, error| unsafe {
             etcd_client_try_lock(self.raw(), raw(context), name.0, name.1, value.0, value.1, ttl_ms, out, error)
+        })
+    }
+
+    pub fn lock_for_lease(&self, context: Option<&Context>, name: &str, value: Option<&str>, lease: i64) -> KvResult {
+        let name = bytes(&name);
+        let value = value.as_ref().map_or((null(), 0), bytes);
+        // SAFETY: everything lives for the call.
+        kv_result(|out, error| unsafe {
+            etcd_lock_acquire_for_lease(self.raw(), raw(context), name.0, name.1, value.0, value.1, lease, out, error)
         })
     }
 

@@ -11,15 +11,9 @@ namespace detail {
 
 inline etcd::Response run_campaign(const Call& call, const std::string& name, int64_t lease, const std::string& value)
 {
-    Entry entry(name, lease);
-    if (const Failure failure = entry.become_first(call, &value)) return call.respond(CAMPAIGN_ACTION, failure);
-    ValueFields leader;
-    leader.key = entry.key();
-    leader.create_revision = entry.create_revision();
-    leader.lease = entry.lease();
-    ResponseFields fields = entry.header();
+    ResponseFields fields;
+    if (const Failure failure = become_first(call, name, lease, &value, fields)) return call.respond(CAMPAIGN_ACTION, failure);
     fields.name = name;
-    fields.value = etcd::Value(std::move(leader));
     return call.respond(CAMPAIGN_ACTION, Failure(), std::move(fields));
 }
 
@@ -33,7 +27,9 @@ inline KvCall proclaim_call(const std::string& key, int64_t create_revision, con
 
 inline KvCall leader_call(const std::string& name)
 {
-    return {LEADER_ACTION, get_first_of(name), Failure(ERROR_GRPC_UNKNOWN, "election: no leader")};
+    Operation get_first = Operation::get(queue_of(name), 1);
+    get_first.oldest_first = true;
+    return {LEADER_ACTION, std::move(get_first), Failure(ERROR_GRPC_UNKNOWN, "election: no leader")};
 }
 
 inline KvCall resign_call(const std::string& key, int64_t create_revision)

@@ -11,11 +11,10 @@ namespace detail {
 
 inline etcd::Response run_lock_with_lease(const Call& call, const std::string& name, int64_t lease)
 {
-    Entry entry(name, lease);
-    if (const Failure failure = entry.become_first(call, nullptr)) return call.respond(LOCK_ACTION, failure);
-    ResponseFields fields = entry.header();
-    fields.lock_key = entry.key();
-    fields.value = fields_of_lease(entry.lease(), 0).value;
+    ResponseFields fields;
+    if (const Failure failure = become_first(call, name, lease, nullptr, fields)) return call.respond(LOCK_ACTION, failure);
+    fields.lock_key = fields.value.key();
+    fields.value = fields_of_lease(fields.value.lease(), 0).value;
     return call.respond(LOCK_ACTION, Failure(), std::move(fields));
 }
 
@@ -71,7 +70,8 @@ private:
     {
         const int64_t lease = renewer->job()->lease();
         renewer.reset();
-        revoke_lease(cleanup_after(call), lease);
+        // The call's own time may be over.
+        revoke_lease(Call(call.connection(), std::chrono::seconds(2)), lease);
     }
 
     const Birthplace birthplace_{};

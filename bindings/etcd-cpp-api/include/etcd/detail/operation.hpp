@@ -51,13 +51,11 @@ struct Txn;
 
 struct Operation {
     enum class Kind { get, put, remove, txn };
-    enum class Order { by_key, oldest_first, newest_first };
 
-    static Operation get(Range range, int64_t limit = 0, Order order = Order::by_key)
+    static Operation get(Range range, int64_t limit = 0)
     {
         Operation operation(Kind::get, std::move(range));
         operation.limit = limit;
-        operation.order = order;
         return operation;
     }
 
@@ -84,8 +82,7 @@ struct Operation {
     // For a get. A number that is not positive has no effect.
     int64_t limit = 0;
     int64_t revision = 0;
-    int64_t max_create_revision = 0;
-    Order order = Order::by_key;
+    bool oldest_first = false;
     bool keys_only = false;
     // For a put.
     std::string value;

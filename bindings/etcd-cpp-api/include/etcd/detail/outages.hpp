@@ -78,13 +78,6 @@ public:
         outages.last_[cluster_of(connection)] = Clock::now();
     }
 
-    static bool happened_since(const Connection& connection, Clock::time_point time)
-    {
-        Outages& outages = of_this_process<Outages>();
-        const std::lock_guard<std::mutex> lock(outages.mutex_);
-        return outages.has_one_since(cluster_of(connection), time);
-    }
-
     /// What the program gets instead of the loss itself.
     static Failure failure() { return {ERROR_GRPC_UNAVAILABLE, "a lease or a watch was lost while etcd was out of reach; make them anew"}; }
 

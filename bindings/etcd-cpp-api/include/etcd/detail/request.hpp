@@ -13,10 +13,8 @@ inline Owned<etcd_kv_get_options> get_options_of(const Operation& get)
     if (!get.range.is_one_key()) etcd_kv_get_options_set_range_end(options.get(), get.range.end.data(), get.range.end.size());
     if (get.limit > 0) etcd_kv_get_options_set_limit(options.get(), get.limit);
     if (get.revision > 0) etcd_kv_get_options_set_revision(options.get(), get.revision);
-    if (get.max_create_revision > 0) etcd_kv_get_options_set_create_revisions(options.get(), 0, get.max_create_revision);
     if (get.keys_only) etcd_kv_get_options_set_keys_only(options.get(), 1);
-    if (get.order != Operation::Order::by_key)
-        etcd_kv_get_options_set_sort(options.get(), c::kv_create_revision, get.order == Operation::Order::newest_first);
+    if (get.oldest_first) etcd_kv_get_options_set_sort(options.get(), c::kv_create_revision, 0);
     return options;
 }
 
