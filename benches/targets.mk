@@ -1,7 +1,7 @@
 # The benchmarks, and the counts of a call: docs/contributing/performance.md. `make bench NAME=scan` runs the target measure-scan.
 
 # Each of these has a tiny round, and a driver of its name in benches/drivers. v3-member uses that of v3.
-DRIVEN_BENCHMARKS := v3 v3-member batching contention keys watch scan locks options languages
+DRIVEN_BENCHMARKS := v3 v3-member batching contention keys watch scan locks options breadth
 # These are Rust tests in the fault laboratory.
 FAULT_BENCHMARKS := recovery lock-contest
 BENCHMARKS := $(DRIVEN_BENCHMARKS) $(FAULT_BENCHMARKS)
@@ -29,9 +29,9 @@ measure-v3-member:
 measure-batching measure-contention measure-scan measure-locks measure-options: measure-%:
 	$(BUILD) && benches/drivers/$* "$(BUILT)"
 
-# INSTALLED=PREFIX skips the build.
-measure-languages: $(if $(INSTALLED),,staged)
-	benches/drivers/languages '$(or $(INSTALLED),$(STAGE))'
+# INSTALLED=PREFIX skips the build. ROWS, SEED and ROUNDS are the driver's options.
+measure-breadth: $(if $(INSTALLED),,staged)
+	benches/drivers/breadth '$(or $(INSTALLED),$(STAGE))' --rows='$(value ROWS)' $(SEED:%=--seed=%) $(ROUNDS:%=--rounds=%)
 
 measure-recovery:
 	@$(REFUSE_TINY)

@@ -223,8 +223,8 @@ def undo_puts(server: Server, start: str, end: str) -> None:
     connection.close()
 
 
-def encoded(text: str) -> str:
-    return base64.b64encode(text.encode()).decode()
+def encoded(content: str | bytes) -> str:
+    return base64.b64encode(content.encode() if isinstance(content, str) else content).decode()
 
 
 def preload_v3(server):

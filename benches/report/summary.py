@@ -25,11 +25,15 @@ class Excerpt(NamedTuple):
     rows: str = ""
 
 
+LANGUAGE_ROWS = "v2 keys-(get 100 B$|list 50000)|v3 (get|range 1000|watch 300)"
 # Choose rows so that those in which another client wins stay on the page.
 EXCERPTS = {
     "cluster": [Excerpt(columns="1 |64 |256 ", rows="get|put|ours, default|ours, batch_writes$")],
     "contention": [Excerpt(columns="(?!proposals)")],
-    "languages": [Excerpt("ratio", "get$|key of 1000|event, single", "Python /|Go /|Ruby, ffi")],
+    "breadth": [
+        Excerpt("times C", "C in|Go$|Python|Ruby", LANGUAGE_ROWS),
+        Excerpt("times the best", "Go$|Python", LANGUAGE_ROWS),
+    ],
     "recovery of watchers": [Excerpt(rows="the member is (killed|stopped$|isolated|cut off)|rolling restart")],
     "kv-watches": [Excerpt(columns="client|ready|last event|peak", rows="10,000|a mirror")],
     "handover": [Excerpt()],
