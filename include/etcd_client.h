@@ -1278,14 +1278,18 @@ ETCD_API void etcd_client_free(struct etcd_client *client);
  *
  * It also ends the client's sessions, locks and registrations, freed or not, and revokes their leases, except those of
  * detached sessions. If etcd cannot be reached, it tries until shortly before the timeout, but no longer than the
- * leases last. They then expire, which is no error. The same goes for its receipts, for at most a second.
+ * leases last. They then expire, which is no error. The same goes for its receipts, for at most a second, and for the
+ * leases that its writes with a TTL have left without a key. Freeing a client without closing it leaves those to expire.
  *
  * ETCD_ERR_DEADLINE_EXCEEDED: work was still in progress when the timeout expired. The client is closed anyway.
  * ETCD_ERR_INVALID_ARGUMENT: client is NULL, or timeout_ms is negative.
  * ETCD_ERR_WOULD_DEADLOCK: called inside a library callback.
  * ETCD_ERR_FORKED, ETCD_ERR_PANIC.
  */
-ETCD_API etcd_status etcd_client_close(struct etcd_client *client, int64_t timeout_ms, struct etcd_error **error);
+ETCD_API
+etcd_status etcd_client_close(struct etcd_client *client,
+                              int64_t timeout_ms,
+                              struct etcd_error **error);
 
 /**
  * Lists the endpoints, without credentials, in the shuffled order in which they are tried. After a sync, the endpoints
@@ -4174,6 +4178,39 @@ etcd_status etcd_kv_delete_options_set_lock(struct etcd_kv_delete_options *optio
  */
 ETCD_API etcd_status etcd_kv_txn_set_lock(struct etcd_kv_txn *txn, const struct etcd_lock *lock);
 
+/**
+ * Waits until `lease` holds the lock `name`, as etcd's own Lock and Election services do. It is for layers with the API
+ * of another client. Other programs should use etcd_lock_acquire, because here the caller renews the lease, and nothing
+ * reports a loss. The lock is held until its key is deleted or the lease ends. Do not pass the lease of a session.
+ *
+ * The keys and the waiting are those of etcd_lock_acquire, but the name may be empty or end in a slash. A lease that has
+ * an entry keeps its place, so one that holds the lock gets it again at once. That entry is written again: with `value`,
+ * or with its own value if that is NULL with length 0. A call that fails removes an entry that waits, and none that held
+ * the lock before. If etcd is out of reach for 3 more seconds, the entry stays until the lease ends or asks again.
+ *
+ * The response has the store's revision, and one key-value with only its key, lease and create revision. `response` may
+ * be NULL. The caller frees it with etcd_kv_response_free. A NULL context means no time limit. Any number of threads may
+ * call it at once.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client is NULL, lease is 0, or name is longer than 64 KiB.
+ * ETCD_ERR_API with ETCD_API_LEASE_NOT_FOUND: the lease had ended before.
+ * ETCD_ERR_LEASE_LOST: the waiter's entry was deleted, or its lease has ended.
+ * ETCD_ERR_CLUSTER: that has happened in a wait during which the client lost its connection; or etcd has not confirmed
+ * the entry.
+ * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
+ * ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, and the statuses of etcd_kv_put.
+ */
+ETCD_API
+etcd_status etcd_lock_acquire_for_lease(struct etcd_client *client,
+                                        const struct etcd_context *context,
+                                        const char *name,
+                                        size_t name_len,
+                                        const char *value,
+                                        size_t value_len,
+                                        int64_t lease,
+                                        struct etcd_kv_response **response,
+                                        struct etcd_error **error);
+
 #ifdef __cplusplus
 }  // extern "C"
 #endif  // __cplusplus
@@ -4194,7 +4231,7 @@ extern "C" {
  * etcd_config_set_quorum_reads. It may be retried on each endpoint until one responds.
  *
  * ETCD_ERR_INVALID_ARGUMENT: client or key is NULL, or the key is not UTF-8, exceeds 60000 bytes when encoded with its
- * prefix, or escapes the key space with "..".
+ * prefix (over v2 without TLS, about 4000), or escapes the key space with "..".
  * ETCD_ERR_API: etcd refused the request; the code is ETCD_API_KEY_NOT_FOUND if the key does not exist.
  * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
  * ETCD_ERR_CLUSTER: no endpoint returned a usable response.
@@ -4660,8 +4697,8 @@ ETCD_API int64_t etcd_node_ttl(const struct etcd_node *node);
  * was written, counted from now, or no TTL and no expiration if the client has never heard that. Do not write such a
  * TTL back, or plan a renewal by it, but read the key again. Returns false for a node that has no TTL in the store.
  *
- * That happens only over v3, in an event, the previous node of a write, or a get without a quorum. A get with a quorum
- * fails instead, unless the node's lease has just ended.
+ * That happens only over v3, in an event, the previous node of a write, or a get without a quorum or without TTLs. Any
+ * other get fails instead, unless the node's lease has just ended.
  */
 ETCD_API bool etcd_node_ttl_is_guessed(const struct etcd_node *node);
 
@@ -4767,6 +4804,15 @@ ETCD_API etcd_status etcd_get_options_set_sort(struct etcd_get_options *options,
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
  */
 ETCD_API etcd_status etcd_get_options_set_quorum(struct etcd_get_options *options, int on);
+
+/**
+ * If `on` is non-zero, the get does not ask for TTLs, which over v3 takes a request for each key that has one. Such a
+ * node then shows no TTL, and etcd_node_ttl_is_guessed is true for it. Over v2 the TTLs come with the keys, and this
+ * changes nothing. Default: 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_get_options_set_no_ttls(struct etcd_get_options *options, int on);
 
 /**
  * Creates options with default values. The caller frees them with etcd_set_options_free. Returns NULL only when out of

@@ -64,6 +64,9 @@ const BYTES_PER_ROUND_TRIP: u64 = 2 << 20;
 /// etcd reads about so many keys in the time that it needs for any request.
 const SHORT_PART_KEYS: u64 = 100;
 
+/// How many short parts even a small range gets. Many stores have a few large subdirectories, one for each program.
+const MIN_SHORT_PARTS: u64 = 3;
+
 /// How long etcd should work on a part, beyond its time for one key. It applies nothing else meanwhile.
 const MAX_WORK: Duration = Duration::from_millis(100);
 
@@ -202,7 +205,8 @@ impl Sizer {
     pub fn record_skip(&mut self, groups: u64, keys: u64, all_keys: u64) {
         let bytes_of = |keys: u64| keys.saturating_mul(self.bytes_per_key);
         let has_large_groups = groups <= 1 || bytes_of(keys) / groups > BYTES_PER_ROUND_TRIP;
-        if has_large_groups && self.short_parts < bytes_of(all_keys) / BYTES_PER_ROUND_TRIP {
+        let max_short_parts = (bytes_of(all_keys) / BYTES_PER_ROUND_TRIP).max(MIN_SHORT_PARTS);
+        if has_large_groups && self.short_parts < max_short_parts {
             self.short_parts += 1;
             self.ceiling = SHORT_PART_KEYS.min(MAX_LIST_BYTES as u64 / self.bytes_per_key.max(1));
         }

@@ -47,7 +47,11 @@ fn programs_that_close_their_client_leave_one_lease_for_a_key() {
     type Program = fn(&Client);
     let cases: [(&str, Program, Program); 6] = [
         ("a set", set, set),
-        ("a heartbeat", set, |client| drop([(); 3].map(|()| set(client)))),
+        ("a heartbeat", set, |client| {
+            for _ in 0..3 {
+                set(client);
+            }
+        }),
         ("a refresh", set, |client| refresh(client, "/d/a", HOUR_MS)),
         ("a refresh of a directory", make_directory, |client| refresh(client, "/d", HOUR_MS)),
         ("other TTLs of a directory", make_directory, |client| {
