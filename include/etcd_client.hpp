@@ -1529,6 +1529,14 @@ public:
     }
     get_options&& sort(bool on = true) && { return std::move(sort(on)); }
 
+    /// Over v3, saves a request for each key with a TTL. Such a node then has none, and ttl_is_guessed().
+    get_options& no_ttls(bool on = true) &
+    {
+        note("etcd_get_options_set_no_ttls", etcd_get_options_set_no_ttls(made(), detail::flag(on)));
+        return *this;
+    }
+    get_options&& no_ttls(bool on = true) && { return std::move(no_ttls(on)); }
+
     /// Overrides config::quorum_reads. With false, one member answers from its own copy, which can be old.
     get_options& quorum(bool on = true) &
     {

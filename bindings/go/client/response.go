@@ -58,8 +58,11 @@ func nodeFrom(n *etcd.Node) *Node {
 		expiration := n.Expiration.UTC()
 		node.Expiration = &expiration
 	}
-	for _, child := range n.Nodes {
-		node.Nodes = append(node.Nodes, nodeFrom(child))
+	if len(n.Nodes) > 0 {
+		node.Nodes = make(Nodes, len(n.Nodes))
+	}
+	for i, child := range n.Nodes {
+		node.Nodes[i] = nodeFrom(child)
 	}
 	return node
 }

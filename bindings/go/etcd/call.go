@@ -79,6 +79,18 @@ func (c *Client) directNow(a *arguments, call func(cError) C.etcd_status) error 
 	return failure(status, cErr)
 }
 
+// Like call, for a request that also has a blocking form. One that is alone blocks, because a future would wake two more threads.
+// The others are futures, which share their wakeups, so that all requests of a client together take at most one thread. A hook
+// needs a future.
+func (c *Client) blockIfAlone(ctx context.Context, a *arguments, block func(cContext, cError) C.etcd_status,
+	begin func(cContext) cFuture, take func(cFuture, cError) C.etcd_status) error {
+	defer c.requests.Add(-1)
+	if c.requests.Add(1) > 1 || c.hook != nil {
+		return c.call(ctx, a, begin, take)
+	}
+	return c.blockNow(ctx, a, block)
+}
+
 // Makes a blocking call, which takes a thread and has no hook. The caller limits their number.
 func (c *Client) blockNow(ctx context.Context, a *arguments, call func(cContext, cError) C.etcd_status) error {
 	if a.err != nil {

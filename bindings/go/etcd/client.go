@@ -22,7 +22,7 @@ type Client struct {
 	log   *logger
 	dials *dialErrors
 
-	requests  atomic.Int32 // the reads and writes of keys, by either API, that are in flight
+	requests  atomic.Int32 // the calls of blockIfAlone that are in flight
 	snapshots semaphore
 
 	description    string

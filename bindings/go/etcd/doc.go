@@ -7,6 +7,6 @@
 // a Status, for a Code and for context.Canceled and context.DeadlineExceeded.
 //
 // A goroutine that waits takes no thread: calls are futures of the library, which one goroutine resolves, woken by Go's own
-// poller. (On Windows, each client takes one thread.) The exceptions are one request of KV for each client, snapshots and lookups
+// poller. (On Windows, each client takes one thread.) The exceptions are one request for each client, snapshots and lookups
 // in DNS. The library's background thread runs no code of the program.
 package etcd

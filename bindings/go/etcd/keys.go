@@ -5,7 +5,6 @@ import "C"
 
 import (
 	"context"
-	"errors"
 	"time"
 )
 
@@ -30,11 +29,10 @@ func (c *Client) Set(ctx context.Context, key, value string, options *SetOptions
 	cOptions, err := options.c(&a)
 	defer C.etcd_set_options_free(cOptions)
 	cKey := a.text("key", key)
-	cValue, length := a.bytes(value)
 	return c.keys(ctx, &a, err, func(context cContext, response **C.etcd_response, cErr cError) C.etcd_status {
-		return C.etcd_keys_set(c.c, context, cKey, cValue, length, cOptions, response, cErr)
+		return C.etcd_keys_set(c.c, context, cKey, borrow(value), size(value), cOptions, response, cErr)
 	}, func(context cContext) cFuture {
-		return C.etcd_keys_set_async(c.c, context, cKey, cValue, length, cOptions)
+		return C.etcd_keys_set_async(c.c, context, cKey, borrow(value), size(value), cOptions)
 	})
 }
 
@@ -43,11 +41,10 @@ func (c *Client) Create(ctx context.Context, key, value string) (*Response, erro
 	var a arguments
 	defer a.free()
 	cKey := a.text("key", key)
-	cValue, length := a.bytes(value)
 	return c.keys(ctx, &a, nil, func(context cContext, response **C.etcd_response, cErr cError) C.etcd_status {
-		return C.etcd_keys_create(c.c, context, cKey, cValue, length, response, cErr)
+		return C.etcd_keys_create(c.c, context, cKey, borrow(value), size(value), response, cErr)
 	}, func(context cContext) cFuture {
-		return C.etcd_keys_create_async(c.c, context, cKey, cValue, length)
+		return C.etcd_keys_create_async(c.c, context, cKey, borrow(value), size(value))
 	})
 }
 
@@ -56,11 +53,10 @@ func (c *Client) Update(ctx context.Context, key, value string) (*Response, erro
 	var a arguments
 	defer a.free()
 	cKey := a.text("key", key)
-	cValue, length := a.bytes(value)
 	return c.keys(ctx, &a, nil, func(context cContext, response **C.etcd_response, cErr cError) C.etcd_status {
-		return C.etcd_keys_update(c.c, context, cKey, cValue, length, response, cErr)
+		return C.etcd_keys_update(c.c, context, cKey, borrow(value), size(value), response, cErr)
 	}, func(context cContext) cFuture {
-		return C.etcd_keys_update_async(c.c, context, cKey, cValue, length)
+		return C.etcd_keys_update_async(c.c, context, cKey, borrow(value), size(value))
 	})
 }
 
@@ -71,11 +67,10 @@ func (c *Client) CreateInOrder(ctx context.Context, dir, value string, options *
 	cOptions, err := options.c()
 	defer C.etcd_create_in_order_options_free(cOptions)
 	cDir := a.text("dir", dir)
-	cValue, length := a.bytes(value)
 	return c.keys(ctx, &a, err, func(context cContext, response **C.etcd_response, cErr cError) C.etcd_status {
-		return C.etcd_keys_create_in_order(c.c, context, cDir, cValue, length, cOptions, response, cErr)
+		return C.etcd_keys_create_in_order(c.c, context, cDir, borrow(value), size(value), cOptions, response, cErr)
 	}, func(context cContext) cFuture {
-		return C.etcd_keys_create_in_order_async(c.c, context, cDir, cValue, length, cOptions)
+		return C.etcd_keys_create_in_order_async(c.c, context, cDir, borrow(value), size(value), cOptions)
 	})
 }
 
@@ -104,27 +99,18 @@ func (c *Client) KeepKeyAlive(ctx context.Context, key, prevValue string, ttl ti
 	})
 }
 
-// A call that brings a response. It blocks if it is alone, for the reason that request gives. What was wrong with its arguments
-// ends it before it begins.
+// A call that brings a response. What was wrong with its arguments ends it before it begins.
 func (c *Client) keys(ctx context.Context, a *arguments, err error, block func(cContext, **C.etcd_response, cError) C.etcd_status,
 	begin func(cContext) cFuture) (*Response, error) {
-	if err == nil {
-		err = a.err
-	}
 	if err != nil {
 		return nil, err
 	}
 	var response *C.etcd_response
-	isAlone := c.requests.Add(1) == 1
-	defer c.requests.Add(-1)
-	if isAlone {
-		err = c.blockNow(ctx, a, func(context cContext, cErr cError) C.etcd_status { return block(context, &response, cErr) })
-	}
-	if !isAlone || errors.Is(err, ErrWouldDeadlock) { // inside a hook; nothing was sent
-		err = c.do(ctx, begin, func(future cFuture, cErr cError) C.etcd_status {
-			return C.etcd_future_take_response(future, &response, cErr)
-		})
-	}
+	err = c.blockIfAlone(ctx, a, func(context cContext, cErr cError) C.etcd_status {
+		return block(context, &response, cErr)
+	}, begin, func(future cFuture, cErr cError) C.etcd_status {
+		return C.etcd_future_take_response(future, &response, cErr)
+	})
 	if err != nil {
 		return nil, err
 	}

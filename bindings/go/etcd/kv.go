@@ -96,17 +96,15 @@ func (kv KV) Pages(ctx context.Context, key string, pageLen int, options ...OpOp
 
 type cResponse = **C.etcd_kv_response
 
-// Like keyValues, for a call that has both forms. One that is alone blocks, because a future would wake two more threads. The
-// others are futures, which share their wakeups, so that all requests of a client together take at most one thread. A hook
-// needs a future.
+// Like keyValues, for a call that has both forms.
 func (c *Client) request(ctx context.Context, a *arguments, block func(cContext, cResponse, cError) C.etcd_status,
 	begin func(cContext) cFuture) (*KVResponse, error) {
-	defer c.requests.Add(-1)
-	if c.requests.Add(1) > 1 || c.hook != nil {
-		return c.keyValues(ctx, a, begin)
-	}
 	var response *C.etcd_kv_response
-	err := c.blockNow(ctx, a, func(context cContext, cErr cError) C.etcd_status { return block(context, &response, cErr) })
+	err := c.blockIfAlone(ctx, a, func(context cContext, cErr cError) C.etcd_status {
+		return block(context, &response, cErr)
+	}, begin, func(future cFuture, cErr cError) C.etcd_status {
+		return C.etcd_future_take_kv_response(future, &response, cErr)
+	})
 	if err != nil {
 		return nil, err
 	}

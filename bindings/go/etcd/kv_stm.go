@@ -66,7 +66,9 @@ func (kv KV) Transact(ctx context.Context, apply func(stm *STM) error, options .
 	}
 	defer inTurn(func() { C.etcd_kv_stm_free(c) })
 	commit := func() (*KVResponse, error) {
-		return kv.client.keyValues(ctx, &a, func(context cContext) cFuture { return C.etcd_kv_stm_commit_async(c, context) })
+		return kv.client.request(ctx, &a, func(context cContext, response cResponse, cErr cError) C.etcd_status {
+			return C.etcd_kv_stm_commit(c, context, response, cErr)
+		}, func(context cContext) cFuture { return C.etcd_kv_stm_commit_async(c, context) })
 	}
 	confirm := func() (err error) {
 		var isTentative C.bool
@@ -128,8 +130,10 @@ type STM struct {
 // compacted, and the function then runs again.
 func (s *STM) Get(key string) (found *KeyValue, err error) {
 	err = s.step(func(stm *C.etcd_kv_stm, a *arguments) (err error) {
-		found, err = firstKeyValue(s.handle.client.keyValues(s.ctx, a, func(context cContext) cFuture {
-			return C.etcd_kv_stm_get_async(stm, context, a.copy(key), size(key))
+		found, err = firstKeyValue(s.handle.client.request(s.ctx, a, func(context cContext, response cResponse, cErr cError) C.etcd_status {
+			return C.etcd_kv_stm_get(stm, context, borrow(key), size(key), response, cErr)
+		}, func(context cContext) cFuture {
+			return C.etcd_kv_stm_get_async(stm, context, borrow(key), size(key))
 		}))
 		return err
 	})
@@ -142,7 +146,7 @@ func (s *STM) Put(key, value string, options ...OpOption) {
 	s.step(func(stm *C.etcd_kv_stm, a *arguments) error {
 		if cOptions := a.putOptions(options); a.err == nil {
 			// The library remembers a failure, and the commit reports it with its reason.
-			C.etcd_kv_stm_put(stm, a.copy(key), size(key), a.copy(value), size(value), cOptions)
+			C.etcd_kv_stm_put(stm, borrow(key), size(key), borrow(value), size(value), cOptions)
 		}
 		return a.err
 	})

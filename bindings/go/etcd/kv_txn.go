@@ -22,7 +22,7 @@ func OpGet(key string, options ...OpOption) Op {
 func OpPut(key, value string, options ...OpOption) Op {
 	options = clone(options)
 	return Op{func(txn *C.etcd_kv_txn, a *arguments) {
-		C.etcd_kv_txn_put(txn, a.copy(key), size(key), a.copy(value), size(value), a.putOptions(options))
+		C.etcd_kv_txn_put(txn, borrow(key), size(key), borrow(value), size(value), a.putOptions(options))
 	}}
 }
 

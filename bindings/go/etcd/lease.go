@@ -31,19 +31,26 @@ func (c *Client) GrantWithID(ctx context.Context, ttl time.Duration, id LeaseID)
 	if a.err != nil {
 		return nil, a.err
 	}
-	return c.lease(ctx, func(context cContext) cFuture { return C.etcd_lease_grant_async(c.c, context, cTTL, C.int64_t(id)) })
+	return c.lease(ctx, func(context cContext, granted, left *C.int64_t, cErr cError) C.etcd_status {
+		return C.etcd_lease_grant(c.c, context, cTTL, C.int64_t(id), granted, left, cErr)
+	}, func(context cContext) cFuture { return C.etcd_lease_grant_async(c.c, context, cTTL, C.int64_t(id)) })
 }
 
 // KeepAliveOnce renews a lease, or fails with LeaseNotFound.
 func (c *Client) KeepAliveOnce(ctx context.Context, id LeaseID) (*Lease, error) {
-	return c.lease(ctx, func(context cContext) cFuture { return C.etcd_lease_keep_alive_async(c.c, context, C.int64_t(id)) })
+	return c.lease(ctx, func(context cContext, renewed, left *C.int64_t, cErr cError) C.etcd_status {
+		*renewed = C.int64_t(id)
+		return C.etcd_lease_keep_alive(c.c, context, C.int64_t(id), left, cErr)
+	}, func(context cContext) cFuture { return C.etcd_lease_keep_alive_async(c.c, context, C.int64_t(id)) })
 }
 
 // Revoke ends a lease and deletes its keys, or fails with LeaseNotFound.
 func (c *Client) Revoke(ctx context.Context, id LeaseID) error {
-	return c.run(ctx, &arguments{}, func(context cContext) cFuture {
+	return c.blockIfAlone(ctx, &arguments{}, func(context cContext, cErr cError) C.etcd_status {
+		return C.etcd_lease_revoke(c.c, context, C.int64_t(id), cErr)
+	}, func(context cContext) cFuture {
 		return C.etcd_lease_revoke_async(c.c, context, C.int64_t(id))
-	})
+	}, takeStatus)
 }
 
 // TimeToLive reads how long a lease lasts, or fails with LeaseNotFound.
@@ -86,9 +93,12 @@ func (c *Client) Leases(ctx context.Context) ([]LeaseID, error) {
 	return ids, nil
 }
 
-func (c *Client) lease(ctx context.Context, begin func(cContext) cFuture) (*Lease, error) {
+func (c *Client) lease(ctx context.Context, block func(context cContext, id, ttl *C.int64_t, cErr cError) C.etcd_status,
+	begin func(cContext) cFuture) (*Lease, error) {
 	var id, ttl C.int64_t
-	err := c.do(ctx, begin, func(future cFuture, cErr cError) C.etcd_status {
+	err := c.blockIfAlone(ctx, &arguments{}, func(context cContext, cErr cError) C.etcd_status {
+		return block(context, &id, &ttl, cErr)
+	}, begin, func(future cFuture, cErr cError) C.etcd_status {
 		return C.etcd_future_take_lease(future, &id, &ttl, cErr)
 	})
 	if err != nil {

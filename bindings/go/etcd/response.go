@@ -1,8 +1,5 @@
 package etcd
 
-// #include <etcd_client.h>
-import "C"
-
 import "time"
 
 // Response is the answer to a call about keys, or an event of a watch.
@@ -41,43 +38,3 @@ type Node struct {
 //
 // A copy of the node keeps the mark. It is lost if you encode the node.
 func (n *Node) TTLIsGuessed() bool { return n != nil && n.ttlIsGuessed }
-
-// A copy, after which the response can be freed.
-func copyResponse(response *C.etcd_response) *Response {
-	return &Response{
-		Action:    C.GoString(C.etcd_response_action_name(response)),
-		Index:     uint64(C.etcd_response_index(response)),
-		ClusterID: C.GoString(C.etcd_response_cluster_id(response)),
-		Node:      copyNode(C.etcd_response_node(response)),
-		PrevNode:  copyNode(C.etcd_response_prev_node(response)),
-
-		MoreFollow: bool(C.etcd_response_more_follow(response)),
-		WasResent:  bool(C.etcd_response_was_resent(response)),
-	}
-}
-
-func copyNode(c *C.etcd_node) *Node {
-	if c == nil {
-		return nil
-	}
-	var keyLen, valueLen C.size_t
-	key, value := C.etcd_node_key(c, &keyLen), C.etcd_node_value(c, &valueLen)
-	node := &Node{
-		Key:           C.GoStringN(key, C.int(keyLen)),
-		Value:         C.GoStringN(value, C.int(valueLen)), // at most 256 MiB
-		Dir:           bool(C.etcd_node_is_dir(c)),
-		CreatedIndex:  uint64(C.etcd_node_created_index(c)),
-		ModifiedIndex: uint64(C.etcd_node_modified_index(c)),
-		TTL:           time.Duration(C.etcd_node_ttl(c)) * time.Second,
-		ttlIsGuessed:  bool(C.etcd_node_ttl_is_guessed(c)),
-	}
-	var seconds C.int64_t
-	var nanoseconds C.int32_t
-	if C.etcd_node_expiration(c, &seconds, &nanoseconds) {
-		node.Expiration = time.Unix(int64(seconds), int64(nanoseconds))
-	}
-	for i := C.size_t(0); i < C.etcd_node_child_count(c); i++ {
-		node.Nodes = append(node.Nodes, copyNode(C.etcd_node_child(c, i)))
-	}
-	return node
-}

@@ -105,7 +105,7 @@ impl<S: Source> Watcher<S> {
     }
 
     /// Like `next` if an item is there. Otherwise it fails at once, and leaves a failure of the watch to `next`.
-    pub fn try_next(&self, context: Option<&Context>, receive: Receive<'_, S::Item>) -> Result<()> {
+    pub fn try_next(self: &Arc<Self>, context: Option<&Context>, receive: Receive<'_, S::Item>) -> Result<()> {
         let _entered = self.lifecycle.enter();
         let _reader = self.enter(Reader::Thread, context)?;
         self.start_task()?;

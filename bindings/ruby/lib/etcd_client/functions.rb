@@ -300,6 +300,7 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_kv_put_options_set_lock: [%i[pointer pointer], :int32],
     etcd_kv_delete_options_set_lock: [%i[pointer pointer], :int32],
     etcd_kv_txn_set_lock: [%i[pointer pointer], :int32],
+    etcd_lock_acquire_for_lease: [%i[pointer pointer bytes size_t bytes size_t int64 pointer pointer], :int32],
     etcd_keys_get: [%i[pointer pointer string pointer pointer pointer], :int32],
     etcd_keys_get_async: [%i[pointer pointer string pointer], :pointer],
     etcd_keys_set: [%i[pointer pointer string bytes size_t pointer pointer pointer], :int32],
@@ -342,6 +343,7 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_get_options_set_recursive: [%i[pointer int], :int32],
     etcd_get_options_set_sort: [%i[pointer int], :int32],
     etcd_get_options_set_quorum: [%i[pointer int], :int32],
+    etcd_get_options_set_no_ttls: [%i[pointer int], :int32],
     etcd_set_options_new: [[], :pointer],
     etcd_set_options_free: [[:pointer], :void],
     etcd_set_options_set_prev_value: [%i[pointer bytes size_t], :int32],
@@ -556,15 +558,16 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_kv_watcher_stop etcd_mirror_wait etcd_mirror_changed etcd_lease_grant etcd_lease_revoke etcd_lease_keep_alive etcd_lease_get
     etcd_lease_list etcd_session_new etcd_session_resume etcd_session_close etcd_registration_wait etcd_registration_close
     etcd_lock_acquire etcd_lock_try etcd_client_lock etcd_client_try_lock etcd_lock_acquire_with_flags etcd_client_lock_with_flags
-    etcd_lock_release etcd_lock_set_value etcd_lock_holder etcd_lock_observe etcd_keys_get etcd_keys_set etcd_keys_create
-    etcd_keys_update etcd_keys_create_in_order etcd_keys_delete etcd_keys_keep_alive etcd_watcher_ready etcd_watcher_next
-    etcd_watcher_stop etcd_future_wait etcd_queue_poll etcd_client_version etcd_client_health etcd_client_stats etcd_discover_srv
-    etcd_discover_srv_at etcd_members_list etcd_members_add etcd_members_add_learner etcd_members_add_with_urls etcd_members_promote
-    etcd_members_remove etcd_members_update etcd_members_leader etcd_auth_enable etcd_auth_disable etcd_auth_status etcd_auth_revision
-    etcd_auth_user_add etcd_auth_user_add_without_password etcd_auth_user_change_password etcd_auth_user_remove etcd_auth_user_get
-    etcd_auth_user_list etcd_auth_user_grant etcd_auth_user_revoke etcd_auth_role_add etcd_auth_role_remove etcd_auth_role_get
-    etcd_auth_role_list etcd_auth_role_grant_kv etcd_auth_role_revoke_kv etcd_auth_role_grant_range etcd_auth_role_revoke_range
-    etcd_auth_role_ranges etcd_maintenance_status etcd_maintenance_defragment etcd_maintenance_hash_kv etcd_maintenance_move_leader
-    etcd_maintenance_downgrade etcd_maintenance_snapshot etcd_maintenance_alarms etcd_maintenance_disarm
+    etcd_lock_release etcd_lock_set_value etcd_lock_holder etcd_lock_observe etcd_lock_acquire_for_lease etcd_keys_get etcd_keys_set
+    etcd_keys_create etcd_keys_update etcd_keys_create_in_order etcd_keys_delete etcd_keys_keep_alive etcd_watcher_ready
+    etcd_watcher_next etcd_watcher_stop etcd_future_wait etcd_queue_poll etcd_client_version etcd_client_health etcd_client_stats
+    etcd_discover_srv etcd_discover_srv_at etcd_members_list etcd_members_add etcd_members_add_learner etcd_members_add_with_urls
+    etcd_members_promote etcd_members_remove etcd_members_update etcd_members_leader etcd_auth_enable etcd_auth_disable
+    etcd_auth_status etcd_auth_revision etcd_auth_user_add etcd_auth_user_add_without_password etcd_auth_user_change_password
+    etcd_auth_user_remove etcd_auth_user_get etcd_auth_user_list etcd_auth_user_grant etcd_auth_user_revoke etcd_auth_role_add
+    etcd_auth_role_remove etcd_auth_role_get etcd_auth_role_list etcd_auth_role_grant_kv etcd_auth_role_revoke_kv
+    etcd_auth_role_grant_range etcd_auth_role_revoke_range etcd_auth_role_ranges etcd_maintenance_status etcd_maintenance_defragment
+    etcd_maintenance_hash_kv etcd_maintenance_move_leader etcd_maintenance_downgrade etcd_maintenance_snapshot etcd_maintenance_alarms
+    etcd_maintenance_disarm
   ].freeze
 end

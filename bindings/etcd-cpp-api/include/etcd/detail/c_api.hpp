@@ -45,6 +45,7 @@ constexpr int32_t err_api = 400;
 constexpr int32_t err_auth = 401;
 constexpr int32_t err_members = 402;
 constexpr int32_t err_too_large = 405;
+constexpr int32_t err_lease_lost = 408;
 constexpr int32_t err_no_memory = 900;
 constexpr int32_t api_raft_internal = 300;
 constexpr int32_t api_compacted = 1019;
@@ -123,7 +124,6 @@ uint64_t etcd_kv_response_raft_term(const void*) ETCD_APIV3_SYMBOL("etcd_kv_resp
 bool etcd_kv_response_succeeded(const void*) ETCD_APIV3_SYMBOL("etcd_kv_response_succeeded");
 size_t etcd_kv_response_len(const void*) ETCD_APIV3_SYMBOL("etcd_kv_response_len");
 const void* etcd_kv_response_get(const void*, size_t) ETCD_APIV3_SYMBOL("etcd_kv_response_get");
-size_t etcd_kv_response_part_count(const void*) ETCD_APIV3_SYMBOL("etcd_kv_response_part_count");
 const void* etcd_kv_response_part(const void*, size_t) ETCD_APIV3_SYMBOL("etcd_kv_response_part");
 void etcd_kv_response_free(void*) ETCD_APIV3_SYMBOL("etcd_kv_response_free");
 const char* etcd_kv_key(const void*, size_t*) ETCD_APIV3_SYMBOL("etcd_kv_key");
@@ -140,7 +140,6 @@ etcd_status etcd_kv_get_options_set_revision(void*, int64_t) ETCD_APIV3_SYMBOL("
 etcd_status etcd_kv_get_options_set_sort(void*, etcd_kv_field, int) ETCD_APIV3_SYMBOL("etcd_kv_get_options_set_sort");
 etcd_status etcd_kv_get_options_set_serializable(void*, int) ETCD_APIV3_SYMBOL("etcd_kv_get_options_set_serializable");
 etcd_status etcd_kv_get_options_set_keys_only(void*, int) ETCD_APIV3_SYMBOL("etcd_kv_get_options_set_keys_only");
-etcd_status etcd_kv_get_options_set_create_revisions(void*, int64_t, int64_t) ETCD_APIV3_SYMBOL("etcd_kv_get_options_set_create_revisions");
 void* etcd_kv_put_options_new() ETCD_APIV3_SYMBOL("etcd_kv_put_options_new");
 void etcd_kv_put_options_free(void*) ETCD_APIV3_SYMBOL("etcd_kv_put_options_free");
 etcd_status etcd_kv_put_options_set_lease(void*, int64_t) ETCD_APIV3_SYMBOL("etcd_kv_put_options_set_lease");
@@ -187,6 +186,8 @@ void etcd_lease_info_free(void*) ETCD_APIV3_SYMBOL("etcd_lease_info_free");
 size_t etcd_leases_len(const void*) ETCD_APIV3_SYMBOL("etcd_leases_len");
 int64_t etcd_leases_get(const void*, size_t) ETCD_APIV3_SYMBOL("etcd_leases_get");
 void etcd_leases_free(void*) ETCD_APIV3_SYMBOL("etcd_leases_free");
+etcd_status etcd_lock_acquire_for_lease(void*, const void*, const char*, size_t, const char*, size_t, int64_t, void*, void*)
+    ETCD_APIV3_SYMBOL("etcd_lock_acquire_for_lease");
 etcd_status etcd_future_wait(void*, int64_t) ETCD_APIV3_SYMBOL("etcd_future_wait");
 etcd_status etcd_future_on_ready(void*, void*, void (*)(), void*, void (*)()) ETCD_APIV3_SYMBOL("etcd_future_on_ready");
 void etcd_future_free(void*) ETCD_APIV3_SYMBOL("etcd_future_free");
@@ -365,7 +366,6 @@ inline const etcd_kv* etcd_kv_response_get(const etcd_kv_response* response, siz
 {
     return static_cast<const etcd_kv*>(symbols::etcd_kv_response_get(response, index));
 }
-inline size_t etcd_kv_response_part_count(const etcd_kv_response* response) { return symbols::etcd_kv_response_part_count(response); }
 inline const etcd_kv_response* etcd_kv_response_part(const etcd_kv_response* response, size_t index)
 {
     return static_cast<const etcd_kv_response*>(symbols::etcd_kv_response_part(response, index));
@@ -402,10 +402,6 @@ inline etcd_status etcd_kv_get_options_set_serializable(etcd_kv_get_options* opt
 inline etcd_status etcd_kv_get_options_set_keys_only(etcd_kv_get_options* options, int on)
 {
     return symbols::etcd_kv_get_options_set_keys_only(options, on);
-}
-inline etcd_status etcd_kv_get_options_set_create_revisions(etcd_kv_get_options* options, int64_t min, int64_t max)
-{
-    return symbols::etcd_kv_get_options_set_create_revisions(options, min, max);
 }
 inline etcd_kv_put_options* etcd_kv_put_options_new() { return static_cast<etcd_kv_put_options*>(symbols::etcd_kv_put_options_new()); }
 inline void etcd_kv_put_options_free(etcd_kv_put_options* options) { return symbols::etcd_kv_put_options_free(options); }
@@ -539,6 +535,11 @@ inline void etcd_lease_info_free(etcd_lease_info* info) { return symbols::etcd_l
 inline size_t etcd_leases_len(const etcd_leases* leases) { return symbols::etcd_leases_len(leases); }
 inline int64_t etcd_leases_get(const etcd_leases* leases, size_t index) { return symbols::etcd_leases_get(leases, index); }
 inline void etcd_leases_free(etcd_leases* leases) { return symbols::etcd_leases_free(leases); }
+inline etcd_status etcd_lock_acquire_for_lease(etcd_client* client, const etcd_context* context, const char* name, size_t name_len, const
+    char* value, size_t value_len, int64_t lease, etcd_kv_response** response, etcd_error** error)
+{
+    return symbols::etcd_lock_acquire_for_lease(client, context, name, name_len, value, value_len, lease, response, error);
+}
 inline etcd_status etcd_future_wait(etcd_future* future, int64_t timeout_ms) { return symbols::etcd_future_wait(future, timeout_ms); }
 inline etcd_status etcd_future_on_ready(etcd_future* future, etcd_queue* queue, etcd_future_fn fn, void* user_data, etcd_drop_fn drop)
 {
