@@ -2102,9 +2102,13 @@ ETCD_API etcd_status etcd_kv_put_options_set_lease(struct etcd_kv_put_options *o
  * the revocation. A call refuses this option together with etcd_kv_put_options_set_lease or
  * etcd_kv_put_options_set_ignore_lease.
  *
+ * After the same client has put the key again, it revokes this lease once etcd shows it empty. So attach no other key to it.
+ *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ttl_ms is 0 or negative.
  */
-ETCD_API etcd_status etcd_kv_put_options_set_ttl_ms(struct etcd_kv_put_options *options, int64_t ttl_ms);
+ETCD_API
+etcd_status etcd_kv_put_options_set_ttl_ms(struct etcd_kv_put_options *options,
+                                           int64_t ttl_ms);
 
 /**
  * If `on` is nonzero, the response holds the key-value that the put replaced, if there was one.
@@ -4186,7 +4190,9 @@ ETCD_API etcd_status etcd_kv_txn_set_lock(struct etcd_kv_txn *txn, const struct 
  * The keys and the waiting are those of etcd_lock_acquire, but the name may be empty or end in a slash. A lease that has
  * an entry keeps its place, so one that holds the lock gets it again at once. That entry is written again: with `value`,
  * or with its own value if that is NULL with length 0. A call that fails removes an entry that waits, and none that held
- * the lock before. If etcd is out of reach for 3 more seconds, the entry stays until the lease ends or asks again.
+ * the lock before. If etcd is out of reach for 3 more seconds, the entry stays until the lease ends or asks again. So does
+ * one whose request got no answer and reaches etcd after the call or the release. As with etcd's service, only one client may
+ * ask with a lease at a time, because its failed call would remove the entry of the other.
  *
  * The response has the store's revision, and one key-value with only its key, lease and create revision. `response` may
  * be NULL. The caller frees it with etcd_kv_response_free. A NULL context means no time limit. Any number of threads may
@@ -5028,7 +5034,7 @@ etcd_status etcd_watcher_options_set_skip(struct etcd_watcher_options *options,
  *
  * A new watcher of the same client takes an open or paused watch over at its first read, if it has the same key and other
  * options and goes on exactly where the former one has stopped. A client keeps up to 32 such watches. It ends them when its
- * endpoints, credentials or headers are set.
+ * credentials or headers are set, or all its endpoints are replaced.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ms is negative or more than a day.
  */
@@ -5138,9 +5144,9 @@ ETCD_API struct etcd_future *etcd_watcher_ready_async(struct etcd_watcher *watch
  * Events arrive in index order, without duplicates or gaps, whichever member serves them. Between calls they are
  * buffered up to a limit. A reader that stays too slow gets ETCD_API_EVENT_INDEX_CLEARED (or a resync), never a gap.
  *
- * While more than 32 watchers of a client are between two calls, each new watch pauses the one that has been unread for
- * longest. A paused watch has no buffer and no connection. The next call resumes it from etcd's history, and gets every event
- * or that error.
+ * While more than 32 watchers of a client have begun and have no call waiting, each new watch pauses the one that has been
+ * unread for longest. A paused watch has no connection, and drops its buffer unless that holds a resync or an error. The next
+ * call resumes it from etcd's history, and gets every event or that error.
  *
  * An error neither ends the watch nor loses events. The next call resumes at the same position, after a delay of up to
  * 3 seconds that prevents a busy loop while the cluster is down. Only ETCD_ERR_CLOSED and ETCD_ERR_PANIC are final,
@@ -5175,7 +5181,8 @@ etcd_status etcd_watcher_next(struct etcd_watcher *watcher,
  * thread and inside callbacks.
  *
  * After any status but ETCD_OK, call etcd_watcher_next or etcd_watcher_next_async. Only those report a failure of the
- * watch, and this function keeps no event or error from them.
+ * watch, and this function keeps no event or error from them. Like etcd_watcher_next, it takes the event of a future that
+ * is ready but has not been taken.
  *
  * ETCD_ERR_NOT_READY: no event is buffered.
  * The other statuses are those of etcd_watcher_next for its arguments, an ended context, a watch that has ended,

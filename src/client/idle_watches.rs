@@ -116,11 +116,12 @@ impl LingeringWatch {
         self.key == key && self.options == WatchOptions { linger: self.options.linger, ..*options }
     }
 
-    /// Whether the program has gone on at a later index, as after a get. The rest of a transaction is still kept for the thread
-    /// that has had its start, because etcd may compact it meanwhile.
+    /// Whether the program has gone on from now, or at a later index, as after a get. The rest of a transaction is still kept
+    /// for the thread that has had its start, because etcd may compact it meanwhile.
     fn is_left_behind_by(&self, key: &str, options: &WatchOptions) -> bool {
         let is_same_subject = self.key == key && self.options.recursive == options.recursive;
-        is_same_subject && self.options.after_index < options.after_index && self.options.skip == 0
+        let is_later = options.after_index == 0 || self.options.after_index < options.after_index;
+        is_same_subject && is_later && self.options.skip == 0
     }
 
     /// Whether it has a failure that a new watch may not meet. An outage is not reported to a later reader anyway. And only

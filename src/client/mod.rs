@@ -197,8 +197,12 @@ impl Client {
         for credentials in list.iter().filter_map(|endpoint| endpoint.own_credentials()) {
             self.cluster.secrets.add_credentials(credentials);
         }
+        let former = self.endpoints();
         self.cluster.replace_endpoints(list)?;
-        self.idle_watches.clear();
+        // A list that only follows the members leads to the same store, whose quiet watches must keep their progress.
+        if !self.endpoints().iter().any(|url| former.contains(url)) {
+            self.idle_watches.clear();
+        }
         let text = format!("endpoints are now {}", error::short_list(&self.endpoints(), ", "));
         self.cluster.config.log.write(Level::Info, &text);
         Ok(())

@@ -104,6 +104,11 @@ impl Session {
         session
     }
 
+    /// For a session from `borrow`.
+    pub fn assume_time_to_live(&self, ttl: Duration) {
+        self.lease.assume_time_to_live(ttl);
+    }
+
     fn new(client: Arc<Client>, lease: Arc<Lease>, is_resumed: bool) -> Arc<Session> {
         Arc::new(Session {
             client,

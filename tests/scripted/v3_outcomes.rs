@@ -48,9 +48,9 @@ fn a_write_that_breaks_off_may_have_been_applied_and_is_not_sent_again() {
 
 #[test]
 fn what_a_member_did_not_take_goes_to_the_next_one() {
-    // A server that closes is asked again on ten new connections, after the one that has reported its cluster.
+    // A server that closes is asked again on ten new connections, after the survey's and one that was asked for its cluster.
     for (reply, tries) in
-        [(GrpcReply::go_away_without_it(), 11), (GrpcReply::refusal(UNAVAILABLE, "etcdserver: no leader"), 1)]
+        [(GrpcReply::go_away_without_it(), 12), (GrpcReply::refusal(UNAVAILABLE, "etcdserver: no leader"), 1)]
     {
         let (server, next) = (doing(reply.clone()), answering());
         let client = V3.client(&[server.endpoint(), next.endpoint()]);

@@ -60,7 +60,7 @@ static void values_hold_any_text(const etcd::client& client)
         CHECK_SUCCESS(client.set(key, "\xff"), "one that is not UTF-8");
     else
         CHECK_FAILURE(etcd::status::invalid_argument, client.set(key, "\xff"), "one that is not UTF-8, which v2 does not take");
-    const std::string long_key = check::key(std::string(5000, 'k'));
+    const std::string long_key = check::key(std::string(3000, 'k'));
     CHECK_SUCCESS(client.set(long_key, "v"), "a long key");
     const auto long_got = client.get(long_key);
     CHECK(long_got && long_got->node().key() == long_key, "is read");

@@ -25,9 +25,7 @@ func (c *Client) do(ctx context.Context, begin func(*C.etcd_context) *C.etcd_fut
 	defer endTurn()
 	carried := carry(ctx)
 	defer carried.free()
-	if ctx.Err() != nil {
-		carried.end(ctx) // before the call, so that nothing is sent
-	}
+	carried.endIfDone(ctx)
 	future := begin(carried.c)
 	if future == nil {
 		return statusError(ErrNoMemory)
@@ -36,6 +34,7 @@ func (c *Client) do(ctx context.Context, begin func(*C.etcd_context) *C.etcd_fut
 	if afterCall := c.beforeCall(ctx, future); afterCall != nil {
 		defer func() { afterCall(err) }()
 	}
+	carried.endIfDone(ctx) // a hook may have waited, and its future has not begun
 	if err := c.wait(ctx, carried, future); err != nil {
 		return err
 	}

@@ -51,4 +51,11 @@ func (carried carried) end(ctx context.Context) {
 	C.etcd_context_cancel(carried.c)
 }
 
+// Before a call begins, this ensures that nothing is sent.
+func (carried carried) endIfDone(ctx context.Context) {
+	if ctx.Err() != nil {
+		carried.end(ctx)
+	}
+}
+
 func (carried carried) free() { C.etcd_context_free(carried.c) }

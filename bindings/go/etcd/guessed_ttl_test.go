@@ -18,6 +18,8 @@ func TestV3MarksTheTTLOfARevokedLeaseAsGuessed(t *testing.T) {
 	wantEqual(t, lasting.Node.TTLIsGuessed(), false)
 	leased := try(writer.Set(ctx, key, "leased", &etcd.SetOptions{TTL: time.Hour})).ok(t)
 	wantEqual(t, leased.Node.TTLIsGuessed(), false)
+	unasked := try(clientWith(t, config).Get(ctx, key, &etcd.GetOptions{NoTTLs: true})).ok(t)
+	wantEqual(t, unasked.Node.TTLIsGuessed(), true)
 	stored := try(writer.KV().Get(ctx, key)).ok(t)
 	wantError(t, writer.Revoke(ctx, stored.Kvs[0].Lease), nil)
 

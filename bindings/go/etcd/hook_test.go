@@ -155,3 +155,17 @@ func TestV3HooksThatWaitHoldUpNoOtherCall(t *testing.T) {
 	}
 	client.Close() // not after a failure, when it would wait for the hooks
 }
+
+func TestV3AWriteThatIsCancelledInItsHookIsNotSent(t *testing.T) {
+	ctx, cancel := context.WithCancel(testContext(t))
+	defer cancel()
+	client := hookedClient(t, func(_ context.Context, call *etcd.Call) func() {
+		if call.Operation == "kv_put" {
+			cancel()
+		}
+		return nil
+	})
+	try(client.KV().Get(ctx, "a")).ok(t)
+	wantError(t, try(client.KV().Put(ctx, "a", "v")).err, context.Canceled)
+	wantEqual(t, try(client.KV().Get(testContext(t), "a")).ok(t).Count, int64(0))
+}

@@ -1,3 +1,4 @@
+require "objspace"
 require "pp" # rubocop:disable Lint/RedundantRequireStatement -- pretty_inspect needs it
 require_relative "cluster"
 
@@ -8,7 +9,10 @@ class DeepListingTest < V3Test
   # A listing of one key, from a server of this test: etcd's own has 16 MB, because each level repeats the whole path.
   def listing(value)
     leaf = %({"key":"/k","value":#{value.to_json},"ttl":5,"expiration":"2030-01-02T03:04:05Z","modifiedIndex":7})
-    body = %({"action":"get","node":#{'{"key":"/d","dir":true,"nodes":[' * LEVELS}#{leaf}#{']}' * LEVELS}})
+    served(%({"action":"get","node":#{'{"key":"/d","dir":true,"nodes":[' * LEVELS}#{leaf}#{']}' * LEVELS}}))
+  end
+
+  def served(body)
     server = silent_server
     quiet_thread do
       connection = accept_from(server)
@@ -29,6 +33,17 @@ class DeepListingTest < V3Test
       assert_equal [true, false, 2], [first == same, first == other, [first, same, other].uniq.size]
       [first.inspect, first.node.to_s, first.pretty_inspect].each { |text| assert_includes text, value.inspect }
     end.resume
+  end
+
+  def test_many_directories_take_memory_in_proportion
+    directory = { key: "/d", dir: true, nodes: [{ key: "/d/k", value: "v" }] * 20 }
+    body = { action: "get", node: { dir: true, nodes: [directory] * 500 } }.to_json
+    GC.start
+    before = ObjectSpace.memsize_of_all(Array)
+    top = served(body).node
+    GC.start
+    assert_operator ObjectSpace.memsize_of_all(Array) - before, :<, 2_000_000
+    assert_equal 500, top.nodes.size
   end
 
   def test_a_node_is_walked_in_order_and_shown_as_a_struct

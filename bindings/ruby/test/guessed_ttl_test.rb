@@ -12,6 +12,12 @@ class GuessedTTLTest < V3Test
     assert_predicate EtcdClient::Node.new(**node.to_h), :ttl_guessed?
   end
 
+  def test_a_get_without_ttls_marks_the_key
+    writer.set(key, "leased", ttl: 3600)
+    node = client(protocol: :v3).keys.get(key, no_ttls: true).node
+    assert_equal [0, true], [node.ttl, node.ttl_guessed?]
+  end
+
   private
 
   def writer = @writer ||= client(protocol: :v3)

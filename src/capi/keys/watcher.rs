@@ -108,7 +108,7 @@ pub unsafe extern "C" fn etcd_watcher_options_set_skip(options: *mut etcd_watche
 ///
 /// A new watcher of the same client takes an open or paused watch over at its first read, if it has the same key and other
 /// options and goes on exactly where the former one has stopped. A client keeps up to 32 such watches. It ends them when its
-/// endpoints, credentials or headers are set.
+/// credentials or headers are set, or all its endpoints are replaced.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ms is negative or more than a day.
 #[unsafe(no_mangle)]
@@ -261,9 +261,9 @@ pub unsafe extern "C" fn etcd_watcher_ready_async(
 /// Events arrive in index order, without duplicates or gaps, whichever member serves them. Between calls they are
 /// buffered up to a limit. A reader that stays too slow gets ETCD_API_EVENT_INDEX_CLEARED (or a resync), never a gap.
 ///
-/// While more than 32 watchers of a client are between two calls, each new watch pauses the one that has been unread for
-/// longest. A paused watch has no buffer and no connection. The next call resumes it from etcd's history, and gets every event
-/// or that error.
+/// While more than 32 watchers of a client have begun and have no call waiting, each new watch pauses the one that has been
+/// unread for longest. A paused watch has no connection, and drops its buffer unless that holds a resync or an error. The next
+/// call resumes it from etcd's history, and gets every event or that error.
 ///
 /// An error neither ends the watch nor loses events. The next call resumes at the same position, after a delay of up to
 /// 3 seconds that prevents a busy loop while the cluster is down. Only ETCD_ERR_CLOSED and ETCD_ERR_PANIC are final,
@@ -303,7 +303,8 @@ pub unsafe extern "C" fn etcd_watcher_next(
 /// thread and inside callbacks.
 ///
 /// After any status but ETCD_OK, call etcd_watcher_next or etcd_watcher_next_async. Only those report a failure of the
-/// watch, and this function keeps no event or error from them.
+/// watch, and this function keeps no event or error from them. Like etcd_watcher_next, it takes the event of a future that
+/// is ready but has not been taken.
 ///
 /// ETCD_ERR_NOT_READY: no event is buffered.
 /// The other statuses are those of etcd_watcher_next for its arguments, an ended context, a watch that has ended,

@@ -54,6 +54,8 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_lease(options: *mut etcd_kv_put
 /// the revocation. A call refuses this option together with etcd_kv_put_options_set_lease or
 /// etcd_kv_put_options_set_ignore_lease.
 ///
+/// After the same client has put the key again, it revokes this lease once etcd shows it empty. So attach no other key to it.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ttl_ms is 0 or negative.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_put_options_set_ttl_ms(options: *mut etcd_kv_put_options, ttl_ms: i64) -> etcd_status {

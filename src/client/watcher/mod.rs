@@ -57,7 +57,7 @@ pub trait Source: Send + Sync + 'static {
     /// Calls `Contents::take`, and records how far the application has read.
     fn take(&self, contents: &mut Contents<Self::Item>, receive: Receive<'_, Self::Item>) -> Result<()>;
 
-    /// A reader has come or gone.
+    /// A reader has come or gone, or the watch has begun without one.
     fn on_reader_change(&self, _lifecycle: &Lifecycle, _inbox: &Arc<Inbox<Self::Item>>) {}
 
     /// The application has ended the watcher. Its task runs until `_task` is dropped.
@@ -79,6 +79,7 @@ impl<S: Source> Watcher<S> {
         if watcher.source.is_from_now() {
             // The first read tries again, and reports why no thread can start.
             drop(watcher.start_task());
+            watcher.on_reader_change();
         }
         watcher
     }
@@ -153,7 +154,7 @@ impl<S: Source> Watcher<S> {
 
     async fn wait_until_created(&self, waiter: Waiter, context: Option<&Context>) -> Result<()> {
         let known_failures = self.inbox().lock().known_failures();
-        let _counted = ReadyGuard::new(self.inbox());
+        let _counted = ReadyGuard::new(self);
         self.wait(waiter, context, &|contents| contents.poll_created(known_failures)).await
     }
 
@@ -198,8 +199,12 @@ impl<S: Source> Watcher<S> {
         self.ensure_active(context, None)?;
         // Checked again under the lock, because the inbox of a stopped watcher may be its successor's.
         let call = self.inbox().read(|contents| self.ensure_running().and_then(|()| contents.enter(reader)))?;
-        self.source.on_reader_change(&self.lifecycle, self.inbox());
+        self.on_reader_change();
         Ok(ReadGuard { watcher: self.clone(), call })
+    }
+
+    fn on_reader_change(&self) {
+        self.source.on_reader_change(&self.lifecycle, self.inbox());
     }
 
     /// Starts the watch, and waits until `poll` has a result.
@@ -279,28 +284,28 @@ struct ReadGuard<S: Source> {
 
 impl<S: Source> Drop for ReadGuard<S> {
     fn drop(&mut self) {
-        let inbox = self.watcher.inbox();
-        inbox.lock().leave(self.call);
-        self.watcher.source.on_reader_change(&self.watcher.lifecycle, inbox);
+        self.watcher.inbox().lock().leave(self.call);
+        self.watcher.on_reader_change();
     }
 }
 
 /// Counts a call of `ready` while it lasts, so that the task reports an outage to it.
-struct ReadyGuard<'a, T>(&'a Inbox<T>);
+struct ReadyGuard<'a, S: Source>(&'a Watcher<S>);
 
-impl<T> ReadyGuard<'_, T> {
-    fn new(inbox: &Inbox<T>) -> ReadyGuard<'_, T> {
-        inbox.read(|contents| {
+impl<S: Source> ReadyGuard<'_, S> {
+    fn new(watcher: &Watcher<S>) -> ReadyGuard<'_, S> {
+        watcher.inbox().read(|contents| {
             contents.ready_calls += 1;
             contents.resume();
         });
-        ReadyGuard(inbox)
+        ReadyGuard(watcher)
     }
 }
 
-impl<T> Drop for ReadyGuard<'_, T> {
+impl<S: Source> Drop for ReadyGuard<'_, S> {
     fn drop(&mut self) {
-        self.0.lock().ready_calls -= 1;
+        self.0.inbox().lock().ready_calls -= 1;
+        self.0.on_reader_change();
     }
 }
 

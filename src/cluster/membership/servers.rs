@@ -52,7 +52,8 @@ impl Servers {
 
     /// Whether they are all proxies that answer other requests, but not the one for the id.
     pub fn drop_the_question(&self) -> bool {
-        self.reports().iter().all(|report| report.has_answered && report.id.is_none() && report.error.is_some())
+        let has_told_none = |report: &Report| report.is_complete && report.error.is_none();
+        self.reports().iter().all(|report| report.has_answered && report.id.is_none() && !has_told_none(report))
     }
 
     /// Makes calls begin at an address of this cluster.

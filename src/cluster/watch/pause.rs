@@ -1,6 +1,6 @@
 //! Pauses a watch of the keys API that nobody reads. `client/idle_watches.rs` decides when.
 //!
-//! A paused watch has no request at etcd and no unread events. Its task stays, with all that it knows of the history. So the
+//! A paused watch has no request at etcd, and drops the unread events that it can get again. Its task stays, with all that it knows of the history. So the
 //! next read resumes it as after a broken connection, and gets either every event or the error for a gap.
 
 use std::future::poll_fn;

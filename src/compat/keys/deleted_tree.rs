@@ -9,7 +9,6 @@ use super::call::KeysCall;
 use super::lease::{self, Grant};
 use super::lease_pool::KEPT_COUNT;
 use super::tree_pages::TreePages;
-use crate::common::memory;
 use crate::net::deadline::MAX_SHARE;
 use crate::v3::lease::emptied::{REVOKES_AT_ONCE, revoke_all_at};
 
@@ -19,29 +18,31 @@ const MAX_PLAIN_KEYS: usize = 16_000;
 /// `revision` is that of the delete, and `count` the number of keys that it has removed.
 pub async fn release_leases(call: KeysCall<'_>, revision: i64, count: i64) {
     let pool = &call.state.lease_pool;
-    let mut unwanted = Vec::new();
-    let kept = collect(call, TreePages::at(call.tree_key, revision.saturating_sub(1), count), &mut unwanted).await;
-    unwanted.extend(pool.take_surplus(kept));
-    while !unwanted.is_empty() {
-        let rest = unwanted.len().saturating_sub(REVOKES_AT_ONCE);
-        let revoking = revoke_all_at(call.attempt, unwanted.get(rest..).unwrap_or_default());
-        let Some(Ok(())) = call.after_write(MAX_SHARE, revoking).await else { break };
-        unwanted.truncate(rest);
-    }
-    for id in unwanted {
-        pool.revoke_later(id);
+    let mut due = collect(call, TreePages::at(call.tree_key, revision.saturating_sub(1), count)).await;
+    // The kept leases may have pushed as many older ones out.
+    while due > 0 {
+        let ids = pool.take_surplus(due.min(REVOKES_AT_ONCE));
+        if ids.is_empty() {
+            return;
+        }
+        due -= ids.len();
+        if !matches!(call.after_write(MAX_SHARE, revoke_all_at(call.attempt, &ids)).await, Some(Ok(()))) {
+            for id in ids {
+                pool.add_excess(id);
+            }
+            return;
+        }
     }
 }
 
-/// Gives the first leases to the pool, and returns their number. The leases that it does not get to are left to expire.
-async fn collect(call: KeysCall<'_>, mut pages: TreePages, unwanted: &mut Vec<i64>) -> usize {
+/// Gives the leases to the pool, and returns their number. Those that it does not get to are left to expire.
+async fn collect(call: KeysCall<'_>, mut pages: TreePages) -> usize {
     let known_leases = &call.state.known_leases;
     let marker = call.tree_key.directory();
-    let mut kept = 0;
+    let mut count = 0;
     let mut plain_keys = 0;
     while plain_keys < MAX_PLAIN_KEYS
         && let Some(Ok(page)) = call.after_write(MAX_SHARE, pages.next(call.attempt)).await
-        && memory::reserve(unwanted, page.keys.len() + KEPT_COUNT, "the leases of a tree").is_ok()
     {
         for key in &page.keys {
             // The marker is the previous node of the delete, whose lease `on_written` settles.
@@ -50,11 +51,11 @@ async fn collect(call: KeysCall<'_>, mut pages: TreePages, unwanted: &mut Vec<i6
                 continue;
             }
             plain_keys = 0;
-            if kept == KEPT_COUNT {
-                unwanted.push(key.lease);
+            count += 1;
+            if count > KEPT_COUNT {
+                call.state.lease_pool.add_excess(key.lease);
                 continue;
             }
-            kept += 1;
             let remainder = known_leases.current(key, &page.header).map_or(Duration::MAX, |known| known.remainder());
             let grant = known_leases.grant(key.lease).map(Grant::after_delete);
             call.state.lease_pool.keep_as_sign_of_delete(key.lease, grant, remainder);
@@ -63,5 +64,5 @@ async fn collect(call: KeysCall<'_>, mut pages: TreePages, unwanted: &mut Vec<i6
             break;
         }
     }
-    kept
+    count
 }

@@ -9,12 +9,12 @@
 //! - It was a directory's. Watchers ask it about the deletes in that directory. It is never reused.
 //! - This client will probably want one like it. A heartbeat then costs etcd one proposal and not three.
 //!
-//! Only the first reason outlasts the client. Closing revokes the other leases in the list.
+//! Closing spares the signs of deletes, which include every former lease of a directory. It revokes the others in the list.
 //!
 //! A lease is reused only in the term of its grant. A former leader that wakes up revokes the leases that it knows and
 //! takes for expired, however often its successor has renewed them.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::pin::pin;
 use std::time::{Duration, Instant};
 
@@ -58,6 +58,8 @@ pub struct LeasePool(Mutex<List>);
 struct List {
     /// Oldest first.
     detached: VecDeque<Detached>,
+    /// Those of a deleted tree that are too many to keep.
+    excess: Vec<i64>,
     reuse_paused_until: Option<Instant>,
     backlog_swept_at: Option<Instant>,
 }
@@ -66,7 +68,7 @@ struct Detached {
     id: i64,
     /// None if it must not be reused.
     grant: Option<Grant>,
-    /// Whether a key was deleted from it.
+    /// Whether a key may have been deleted from it.
     shows_delete: bool,
     since: Instant,
     /// What it had left at that time, or `Duration::MAX` if that is unknown.
@@ -216,22 +218,8 @@ impl LeasePool {
             let next_ttl = attached.map(|lease| lease.grant.ttl);
             lifetimes = lifetimes.merge(Box::pin(self.on_detached(call, change, previous, next_ttl)).await)?;
         }
-        if let Some(previous) = &change.previous
-            && change.was_removed
-            && lease::own(&previous.key, previous.lease) != previous.lease
-        {
-            self.on_deleted_in_directory(previous.lease);
-        }
         self.revoke_surplus(call);
         Ok(lifetimes)
-    }
-
-    /// The lease is still the directory's, but closing must spare it if the directory gives it up.
-    fn on_deleted_in_directory(&self, id: i64) {
-        let is_listed = self.0.lock().detached.iter().rev().take(KEPT_COUNT).any(|lease| lease.id == id);
-        if !is_listed {
-            self.keep_as_sign_of_delete(id, None, Duration::MAX);
-        }
     }
 
     /// For a key that was written in a later term than its lease began in. Returns the lease that it has in the end.
@@ -295,10 +283,12 @@ impl LeasePool {
         if change.was_removed {
             grant = grant.map(Grant::after_delete);
         }
-        let shows_delete = change.was_removed || grant.is_some_and(|grant| grant.shows_delete);
+        // Any client may have deleted a key from a directory's lease.
+        let shows_delete =
+            change.was_removed || lease::is_of_directory(id) || grant.is_some_and(|grant| grant.shows_delete);
         let is_wanted = grant.is_some_and(|grant| Some(grant.ttl) == next_ttl) && !self.0.lock().is_reuse_paused();
         let was_refreshed = lease::is_refreshed(change.node.lease, Some(id));
-        let is_kept = shows_delete || was_refreshed || is_wanted || lease::is_of_directory(id);
+        let is_kept = shows_delete || was_refreshed || is_wanted;
         let keep = |remainder| self.0.lock().add(Detached { shows_delete, ..Detached::new(id, grant, remainder) });
         if is_kept && let Some(known) = known_leases.current(previous, &change.header) {
             keep(known.remainder());
@@ -326,28 +316,28 @@ impl LeasePool {
         self.0.lock().add(Detached { shows_delete: true, ..Detached::new(id, grant, remainder) });
     }
 
-    /// Leaves a lease to later writes, which take it before the kept ones, or to the closing.
-    pub fn revoke_later(&self, id: i64) {
-        let detached = &mut self.0.lock().detached;
-        if detached.try_reserve(1).is_ok() {
-            detached.push_front(Detached::new(id, None, Duration::MAX));
+    /// For a lease of a deleted tree that is not kept. Without memory, it is left to expire.
+    pub fn add_excess(&self, id: i64) {
+        let excess = &mut self.0.lock().excess;
+        if excess.try_reserve(1).is_ok() {
+            excess.push(id);
         }
     }
 
-    /// Takes at most `count` leases that have been kept for long enough.
+    /// Takes at most `count` leases that are in excess, or have been kept for long enough.
     pub fn take_surplus(&self, count: usize) -> Vec<i64> {
         let mut list = self.0.lock();
-        std::iter::from_fn(|| list.take_surplus()).take(count).collect()
+        std::iter::from_fn(|| list.excess.pop().or_else(|| list.take_surplus())).take(count).collect()
     }
 
-    /// For a client that closes. Returns the leases that are no sign of a delete.
+    /// For a client that closes. Returns the leases that are not kept as the sign of a delete.
     pub fn take_unwanted(&self) -> Vec<i64> {
         let now = clock::now();
-        let detached = std::mem::take(&mut self.0.lock().detached);
-        let signs = detached.iter().filter(|lease| lease.shows_delete);
-        let spared: BTreeSet<i64> = signs.map(|lease| lease.id).filter(|id| lease::is_of_directory(*id)).collect();
-        let is_unwanted = |lease: &&Detached| !lease.shows_delete && !spared.contains(&lease.id) && lease.is_alive(now);
-        detached.iter().filter(is_unwanted).map(|lease| lease.id).collect()
+        let mut list = self.0.lock();
+        let mut unwanted = std::mem::take(&mut list.excess);
+        let detached = list.detached.drain(..).filter(|lease| !lease.shows_delete && lease.is_alive(now));
+        unwanted.extend(detached.map(|lease| lease.id));
+        unwanted
     }
 
     fn revoke_surplus(&self, call: KeysCall<'_>) {

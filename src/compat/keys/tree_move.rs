@@ -176,6 +176,9 @@ impl<'a> Plan<'a> {
 
     async fn require_shorter_ttl(&self, position: usize, seconds: i64) -> Result<()> {
         let Some(&id) = self.file_leases.get(position) else { return Ok(()) };
+        if (1..=seconds).contains(&self.call.state.known_leases.granted_ttl(id)) {
+            return Ok(());
+        }
         let file = lease::describe(self.call.attempt, id).await?;
         // Without a key, the file has changed since, and the transaction will fail or find it deleted.
         match file.keys.first() {

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
+use std::time::Duration;
 
 use bytes::Bytes;
 
@@ -25,6 +26,9 @@ use crate::types::kv::response::{KvResponse, Part, PartKind, Responder};
 use crate::v3::Api;
 use crate::v3::lock_queue::{EntryKey, LockQueue, Mode};
 use crate::v3::lock_turns::LockKey;
+
+/// How long a call that has failed tries to remove its entry, also while the client closes.
+const CLEANUP_TIME: Duration = Duration::from_secs(3);
 
 /// Without a `value`, an entry that exists keeps its own.
 pub fn acquire_for_lease(
@@ -85,6 +89,7 @@ async fn acquire(api: &Api, session: Arc<Session>, key: EntryKey, value: Option<
             Ok(response(&lock_key, session.lease(), win.revision, win.seen, before.responder))
         }
         Err(error) => {
+            session.assume_time_to_live(CLEANUP_TIME);
             // The session must end with `entry`, or its watch for late entries could remove that of the next call.
             drop(session);
             Box::pin(give_up(api, entry, None)).await;
@@ -96,7 +101,7 @@ async fn acquire(api: &Api, session: Arc<Session>, key: EntryKey, value: Option<
 /// Returns the store's revision if the entry holds the lock.
 async fn take_over(api: &Api, lock_key: &LockKey, existing: &key_value::Entry, value: &[u8]) -> Result<Option<i64>> {
     lock_key.mod_revision.store(existing.mod_revision, Ordering::Relaxed);
-    // Even the same value is a change, after which the late delete of a call that has failed does nothing.
+    // Even the same value is a change, after which the late delete of this client's failed call does nothing.
     match set_value(api, lock_key, existing.create_revision, value).await {
         Err(error) if is_entry_gone(api, &error) => return Ok(None),
         result => result?,

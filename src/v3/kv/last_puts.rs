@@ -52,8 +52,8 @@ impl LastPuts {
         let put = Put { lease, revision, expires_at: clock::now().checked_add(ttl) };
         let mut table = self.0.lock();
         match table.puts.get_mut(&key) {
-            // The responses to concurrent puts arrive in any order.
-            Some(known) if known.revision > revision => table.add_emptied(put),
+            // The responses to concurrent puts arrive in any order. A revision from before a restore counts only for its TTL.
+            Some(known) if known.revision > revision && known.is_alive(clock::now()) => table.add_emptied(put),
             Some(known) => {
                 let previous = std::mem::replace(known, put);
                 table.add_emptied(previous);

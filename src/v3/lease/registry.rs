@@ -38,7 +38,7 @@ impl Lease {
         Lease::with_ownership(term, Ownership::until(term.lost_at()))
     }
 
-    /// A lease that the application renews. Its TTL is unknown, so it never counts as lost, and a cleanup gets the least time.
+    /// A lease that the application renews. Its TTL is unknown, so it never counts as lost.
     pub fn borrowed(id: i64) -> Arc<Lease> {
         let term = Term { id, ttl: Duration::ZERO, sent_at: clock::uptime() };
         Lease::with_ownership(term, Ownership::until(Duration::MAX))
@@ -59,6 +59,11 @@ impl Lease {
 
     pub(super) fn term(&self) -> Term {
         *self.term.lock()
+    }
+
+    /// Takes a borrowed lease to live so much longer, which is the time that a cleanup gets.
+    pub fn assume_time_to_live(&self, ttl: Duration) {
+        *self.term.lock() = Term { id: self.id, ttl, sent_at: clock::uptime() };
     }
 
     pub(super) fn renew(&self, term: Term) {

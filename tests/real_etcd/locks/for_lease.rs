@@ -81,6 +81,22 @@ fn a_call_that_fails_removes_an_entry_that_waits_and_none_that_holds() {
 }
 
 #[test]
+fn closing_the_client_removes_the_entry_of_a_waiter() {
+    let etcd = Etcd::empty();
+    let _holder = etcd.hold("holds");
+    let link = Relay::to(etcd.server.endpoint());
+    let client = config(link.endpoint()).build();
+    thread::scope(|scope| {
+        let call = scope.spawn(|| client.lock_for_lease(None, NAME, Some("waits"), grant(&etcd, 0xab)));
+        etcd.wait_for_values(&["holds", "waits"]);
+        link.cut();
+        client.close(5000).expect("closed");
+        fails(call.join().expect("no panic"), ETCD_ERR_CLOSED);
+    });
+    assert_eq!(etcd.values(), ["holds"]);
+}
+
+#[test]
 fn an_entry_that_was_sent_twice_stays() {
     let etcd = Etcd::empty();
     let lease = grant(&etcd, 0xab);

@@ -61,7 +61,7 @@ pub(crate) fn member(number: usize, urls: &[String]) -> String {
 
 fn list(urls: &[Vec<String>]) -> Reply {
     let members: Vec<_> = urls.iter().enumerate().map(|(number, urls)| member(number, urls)).collect();
-    Reply::json(200, &format!(r#"{{"members":[{}]}}"#, members.join(",")))
+    Reply::etcd(200, 1, &format!(r#"{{"members":[{}]}}"#, members.join(",")))
 }
 
 fn reply(does: Does, answer: Reply) -> Reply {

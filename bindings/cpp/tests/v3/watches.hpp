@@ -19,6 +19,8 @@ static void the_ttl_of_a_revoked_lease_is_guessed(const etcd::client&)
     const auto key = check::key("guessed");
     const auto known = writer.set(key, "known", etcd::set_options().ttl(1h)).value();
     CHECK(!known.node().ttl_is_guessed(), "the writer knows its TTL");
+    const auto unasked = etcd::client::make(config).value().get(key, etcd::get_options().no_ttls()).value();
+    CHECK(unasked.node().ttl_is_guessed(), "a get can do without it");
 
     const auto lease = writer.lease_grant(1h).value().id;
     writer.kv().put(key, "leased", etcd::kv_put_options().lease(lease)).value();

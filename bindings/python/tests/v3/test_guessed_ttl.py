@@ -28,6 +28,11 @@ class GuessedTTL(V3Test):
         self.assertFalse(self.writer.keys.set(self.key, "lasting").node.ttl_is_guessed)
         self.assertFalse(self.writer.keys.set(self.key, "leased", ttl=3600).node.ttl_is_guessed)
 
+    def test_a_get_without_ttls_marks_the_key(self) -> None:
+        self.writer.keys.set(self.key, "leased", ttl=3600)
+        node = self.new_client(namespace=None, protocol=3).keys.get(self.key, no_ttls=True).node
+        self.assertEqual((0, True), (node.ttl, node.ttl_is_guessed))
+
     def test_a_guess_and_its_copies_are_marked(self) -> None:
         node = self.node_of_revoked_lease()
         self.assertEqual((0, None), (node.ttl, node.expiration))

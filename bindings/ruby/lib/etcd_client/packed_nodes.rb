@@ -9,6 +9,7 @@ module EtcdClient
     ROW_NUMBERS = 10
     ROW_SIZE = 80
     ABSENT = -1
+    NO_CHILDREN = [].freeze
 
     DIRECTORY = 1
     EXPIRATION = 2
@@ -51,12 +52,15 @@ module EtcdClient
           node.ttl_guessed = flags & TTL_GUESSED != 0
           node.ttl = numbers[at + 5]
           node.expiration = Time.at(numbers[at + 6], numbers[at + 7], :nanosecond).utc if flags & EXPIRATION != 0
-          node.nodes = nodes[numbers[at + 8], numbers[at + 9]].freeze
+          node.nodes = numbers[at + 9].zero? ? NO_CHILDREN : children(nodes, numbers[at + 8], numbers[at + 9])
           nodes << node.freeze
           at += ROW_NUMBERS
         end
         nodes
       end
+
+      # A slice would share the array, which the next node then copies whole.
+      def children(nodes, first, count) = nodes.values_at(first...(first + count)).freeze
     end
     # rubocop:enable Metrics/AbcSize, Metrics/MethodLength
   end

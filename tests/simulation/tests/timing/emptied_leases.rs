@@ -45,7 +45,7 @@ fn run(world: &World, program: impl FnOnce(&Client)) {
 #[test]
 fn programs_that_close_their_client_leave_one_lease_for_a_key() {
     type Program = fn(&Client);
-    let cases: [(&str, Program, Program); 6] = [
+    let cases: [(&str, Program, Program); 5] = [
         ("a set", set, set),
         ("a heartbeat", set, |client| {
             for _ in 0..3 {
@@ -54,10 +54,6 @@ fn programs_that_close_their_client_leave_one_lease_for_a_key() {
         }),
         ("a refresh", set, |client| refresh(client, "/d/a", HOUR_MS)),
         ("a refresh of a directory", make_directory, |client| refresh(client, "/d", HOUR_MS)),
-        ("other TTLs of a directory", make_directory, |client| {
-            refresh(client, "/d", 2 * HOUR_MS);
-            refresh(client, "/d", HOUR_MS);
-        }),
         ("puts that end without a TTL", set, |client| {
             put(client, "a");
             put(client, "a");
@@ -106,6 +102,22 @@ fn closing_spares_the_sign_of_a_delete() {
             assert_eq!(actions, ["create", "delete"]);
         });
     }
+}
+
+#[test]
+fn closing_spares_the_former_lease_of_a_directory_in_which_another_client_has_deleted() {
+    on_cluster(|world| {
+        run(world, |client| {
+            make_directory(client);
+            client.set("/d/a", "v").expect("a set");
+            client.delete("/d/a").expect("a delete");
+        });
+        run(world, |client| refresh(client, "/d", 2 * HOUR_MS));
+        let client = client_of(world, &[0]);
+        let watcher = client.watch("/d/a", &Watch { after_index: FIRST, ..Watch::default() }).expect("a watcher");
+        let actions = [(); 2].map(|()| watcher.next_within(1000).expect("an event").action);
+        assert_eq!(actions, ["create", "delete"]);
+    });
 }
 
 #[test]

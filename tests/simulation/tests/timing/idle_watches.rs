@@ -57,7 +57,10 @@ fn a_new_watcher_for_each_event_takes_over_the_watch_of_the_last() {
         sleep(ms(1100));
         let index = write(world, "after the watch has paused");
         assert_eq!((read_one(&client, "/k", index - 1), watches_created(world)), (index, 2));
-        client.set_endpoints(&world.endpoints[..1]).expect("set");
+        client.set_endpoints(&world.endpoints[..2]).expect("set");
+        let index = write(world, "after a member was added");
+        assert_eq!((read_one(&client, "/k", index - 1), watches_created(world)), (index, 2));
+        client.set_endpoints(&world.endpoints[2..]).expect("set");
         let index = write(world, "perhaps in another cluster");
         assert_eq!((read_one(&client, "/k", index - 1), watches_created(world)), (index, 3));
     });
@@ -201,6 +204,36 @@ fn an_unread_watcher_loses_its_buffer_only_beyond_the_limit_and_then_reports_its
             assert_eq!(result, if keeps_buffer { Ok(3) } else { Err(ETCD_API_EVENT_INDEX_CLEARED) });
         });
     }
+}
+
+#[test]
+fn a_watcher_that_was_never_read_pauses_beyond_the_limit() {
+    for waits_until_ready in [false, true] {
+        on_cluster(move |world| {
+            let client = client_of(world, &[0]);
+            let watcher = client.watch("/d", &after(0)).expect("a watcher");
+            if waits_until_ready {
+                watcher.ready(None).expect("a start");
+            }
+            sleep(ms(200));
+            change(world, &["/d/a", "/x", "/y"]);
+            let _others = unread_watchers(&client, MAX_IDLE + 1);
+            compact(world, 5);
+            assert_eq!(watcher.next_within(5000).expect_err("a gap").api_code, ETCD_API_EVENT_INDEX_CLEARED);
+        });
+    }
+}
+
+#[test]
+fn a_watcher_from_now_leaves_the_former_watch_behind() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        let after_index = write(world, "old");
+        drop(wait_in_vain(&client, "/k", &lingering(after_index)));
+        drop(wait_in_vain(&client, "/k", &after(0)));
+        sleep(ms(3000));
+        assert_eq!(open_connections(), 0);
+    });
 }
 
 #[test]

@@ -120,7 +120,7 @@ def read_result(
     keys: Keys, key: str, recursive: bool, sort: bool, quorum: bool | None, context: Context | None, timeout: float | None
 ) -> tuple[EtcdResult, str]:
     """The result of a get, and the cluster's ID. Its dicts come straight from the library, because Nodes would double the time."""
-    options = get_options(recursive, sort, quorum)
+    options = get_options(recursive, sort, quorum, no_ttls=False)
     return keys._request(lib.etcd_keys_get_async, _take_result, context, timeout, text("key", key), options).result()
 
 
