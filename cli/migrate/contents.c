@@ -123,7 +123,7 @@ static etcd_status add_keys(const struct migration *migration, struct contents *
     if (status == ETCD_OK && count != etcd_kv_response_len(page)) status = ETCD_ERR_CONDITION;
     if (status == ETCD_OK) {
         for (size_t i = 0; i < count; i++) keys[i] = etcd_kv_response_get(span, i);
-        qsort((void *)keys, count, sizeof *keys, by_key);
+        qsort((void *)keys, count, sizeof(const etcd_kv *), by_key);
         for (size_t i = 0; i < count; i++) add_key(contents, keys[i]);
     }
     etcd_kv_response_free(span);

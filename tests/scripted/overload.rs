@@ -208,15 +208,22 @@ fn more_calls_than_places_wait_for_one(protocol: Protocol) {
     let member = protocol.member(WaitsAt(Place::Start, gate.clone()));
     let client = protocol.client_of([&member]);
     let context = Context::new();
-    thread::scope(|scope| {
-        let call = || client.get_with(Some(&context), "/k", &Get::default()).map(drop);
+    let start = std::sync::Barrier::new(200);
+    let connections = thread::scope(|scope| {
+        let call = || {
+            start.wait();
+            client.get_with(Some(&context), "/k", &Get::default()).map(drop)
+        };
         let calls: Vec<_> = (0..200).map(|_| scope.spawn(call)).collect();
         member.wait_for_calls(if protocol == Protocol::V2 { 128 } else { 200 });
+        // Afterwards the client closes surplus connections, and a late call may open another.
+        let connections = member.connections();
         gate.open();
         calls.into_iter().for_each(|call| call.join().expect("it returns").expect("an answer"));
+        connections
     });
     assert_eq!(member.calls(), 200);
-    assert!(protocol == Protocol::V3 || member.connections() <= 128, "{} connections", member.connections());
+    assert!(protocol == Protocol::V3 || connections <= 128, "{connections} connections");
 }
 
 #[test]
