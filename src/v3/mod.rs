@@ -45,6 +45,7 @@ pub mod refusal_code;
 pub mod request;
 mod resends;
 mod rights;
+mod running_revokes;
 pub mod scan;
 mod send;
 mod server_limits;

@@ -4,8 +4,6 @@
 
 use std::time::Duration;
 
-use tokio::sync::watch;
-
 use super::auxiliary;
 use crate::net::deadline::{Budget, MAX_WAIT};
 use crate::rt;
@@ -22,24 +20,9 @@ pub const REVOKES_AT_ONCE: usize = 96;
 /// A revoke is abandoned after this time, since the lease expires anyway.
 const REVOKE_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// The revokes that go on after their call has returned. Each holds a receiver.
-#[derive(Default)]
-pub struct RunningRevokes(watch::Sender<()>);
-
-impl RunningRevokes {
-    pub fn has_any(&self) -> bool {
-        !self.0.is_closed()
-    }
-
-    /// Completes when none is left.
-    pub async fn ended(&self) {
-        self.0.closed().await;
-    }
-}
-
 /// Starts a revoke that no call waits for. Closing the client does.
 pub fn spawn(api: &Api, revoke: impl Future<Output = ()> + Send + 'static) {
-    let running = api.state.running_revokes.0.subscribe();
+    let running = api.state.running_revokes.enter();
     rt::spawn(api.cluster().poison.guard(async move {
         revoke.await;
         drop(running);
