@@ -138,7 +138,9 @@ impl Case {
         // A connection that ends before any read of the request may also have ended before any write; then every call
         // may continue.
         let preface = if self.is_reused { 0 } else { self.protocol.preface_bytes() + self.protocol.unsteady_bytes() };
-        let untouched = matches!(self.breaks, Where::Request(count) if count <= preface)
+        // Over v3 the question for the cluster's id comes first, and is what breaks.
+        let breaks_question = self.protocol == Protocol::V3 && self.has_other && !self.is_reused && at_broken == 0;
+        let untouched = matches!(self.breaks, Where::Request(count) if count <= preface || breaks_question)
             && match self.has_other {
                 true => told == Ok(&()) && at_other == 1,
                 false => told.is_err_and(|(status, list, outcome)| {

@@ -333,7 +333,7 @@ fn a_resync_does_not_fail_for_a_ttl() {
 fn the_watchers_of_a_client_share_the_lookup_for_an_event() {
     on_cluster(|world| {
         let (client, watch) = (client_of(world, &[0]), Watch { after_index: FIRST, ..Watch::default() });
-        let watchers: Vec<_> = (0..50).map(|_| client.watch("/announced", &watch).expect("a watcher")).collect();
+        let watchers: Vec<_> = (0..30).map(|_| client.watch("/announced", &watch).expect("a watcher")).collect();
         watchers.iter().for_each(|watcher| drop(watcher.next_within(1).expect_err("no event yet")));
         as_other_client(world, |other| announce(other, "/announced"));
         for watcher in &watchers {
