@@ -182,12 +182,13 @@ fn a_watcher_that_lingers_pauses_after_a_wait_in_vain_and_misses_nothing() {
         let client = client_of(world, &[0]);
         let watcher = wait_in_vain(&client, "/d", &Watch { linger_ms: 1000, ..after(0) });
         change(world, &["/d/a"]);
+        let with_watch = open_connections();
         sleep(ms(3000));
-        assert_eq!(open_connections(), 0);
+        assert_eq!(open_connections(), with_watch - 1);
         change(world, &["/d/b"]);
         assert_eq!([(); 2].map(|()| next_key(&watcher)), ["/d/a", "/d/b"]);
         sleep(ms(3000));
-        assert_eq!(open_connections(), 1);
+        assert_eq!(open_connections(), with_watch);
     });
 }
 
