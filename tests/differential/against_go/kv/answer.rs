@@ -67,6 +67,18 @@ pub(super) struct Store {
     leases: Vec<String>,
 }
 
+impl Store {
+    /// Our client revokes the leases that its puts have emptied, and Go's does not.
+    pub(super) fn equals_but_for_revoked_leases(&self, of_go: &Store) -> bool {
+        let mut only_of_go = of_go.leases.clone();
+        for lease in &self.leases {
+            let Some(position) = only_of_go.iter().position(|other| other == lease) else { return false };
+            only_of_go.swap_remove(position);
+        }
+        self.keys == of_go.keys && only_of_go.iter().all(|lease| lease.ends_with(": []"))
+    }
+}
+
 impl Answer {
     /// A word for the tally of a run.
     pub(super) fn kind(&self) -> String {

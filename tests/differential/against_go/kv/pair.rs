@@ -60,7 +60,7 @@ impl Pair {
     pub(super) fn compare_stores(&mut self) -> Result<(), String> {
         let [expected, ours] =
             self.endpoints().map(|endpoint| self.go.exchange::<Store>(&json!({"Endpoint": endpoint})));
-        if ours != expected {
+        if !ours.equals_but_for_revoked_leases(&expected) {
             return Err(format!("the stores differ\n  Go: {expected:?}\nours: {ours:?}"));
         }
         Ok(())
