@@ -24,8 +24,12 @@ fn a_proxy_tells_the_version_of_its_server_and_no_wrong_leader() {
 
 #[test]
 fn a_cluster_with_passwords_is_healthy_behind_a_proxy() {
-    let server = EtcdServer::builder().enable_v2(false).plain().auth("root", "toor").start();
+    let server = EtcdServer::builder().enable_v2(false).plain().without_auth().start();
     let proxy = GrpcProxy::of(&server);
+    let admin = Client::of(&server.endpoint());
+    admin.auth().user_add("root", "toor").expect("a user");
+    admin.auth().user_grant("root", &["root"]).expect("its role");
+    admin.auth().enable().expect("passwords");
     let client = Config::new(&[proxy.endpoint()]).credentials("root", "toor").build();
     assert!(client.health(None).expect("an answer"));
 }

@@ -3,9 +3,9 @@
 use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V2;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure};
-use etcd_test_support::{EtcdServer, Oracle};
+use etcd_test_support::{EtcdCluster, EtcdServer, Oracle};
 
-use crate::space::{Space, server};
+use crate::space::Space;
 use crate::without_v2::NO_V2_ANYWHERE;
 
 /// The error says which server it was, its version, and what to do.
@@ -48,13 +48,13 @@ fn a_call_goes_on_to_an_endpoint_that_serves_v2() {
     if NO_V2_ANYWHERE.skips() {
         return;
     }
-    let off = EtcdServer::builder().enable_v2(false).start();
-    let endpoint = off.endpoint();
-    let space = Space::new();
-    let both = || Config::new(&[endpoint.clone(), self::server().endpoint()]).protocol(ETCD_PROTOCOL_V2);
-    let client = Client::starting_at_first(both, &endpoint);
-    client.create(&space.key("a"), "one").expect("the other endpoint serves it");
-    assert_eq!(space.oracle.value(&space.key("a")).as_deref(), Some("one"));
+    let cluster = EtcdCluster::start(2);
+    cluster[0].start_again_with(&["--enable-v2=false"]);
+    cluster.wait_healthy();
+    let both = || Config::new(&cluster.endpoints()).protocol(ETCD_PROTOCOL_V2);
+    let client = Client::starting_at_first(both, &cluster[0].endpoint());
+    client.create("/a", "one").expect("the other endpoint serves it");
+    assert_eq!(cluster[1].oracle().value("/a").as_deref(), Some("one"));
 }
 
 #[test]
