@@ -73,7 +73,7 @@ static bool is_healthy_over_v3(struct probe *probe, etcd_client *client)
 void *run_probe(void *argument)
 {
     struct probe *probe = argument;
-    etcd_client *client = connect_to_member(probe->urls);
+    etcd_client *client = probe->client ? probe->client : connect_to_member(probe->urls);
 
     probe->is_reachable = client && etcd_client_version(client, probe->limit, &probe->version, &probe->error) == ETCD_OK;
     if (probe->is_reachable) {
@@ -86,7 +86,7 @@ void *run_probe(void *argument)
         probe->leads_elsewhere = is_of_another_cluster(probe);
         if (probe->leads_elsewhere) probe->is_reachable = probe->is_healthy = false;
     }
-    end_client(client);
+    if (!probe->client) end_client(client);
     return NULL;
 }
 

@@ -11,6 +11,7 @@ struct probe {
     const etcd_strings *urls;  /* borrowed */
     const etcd_members *members; /* the cluster's members; borrowed; NULL if unknown */
     etcd_strings *own_urls;      /* what `urls` points to if there is no member list */
+    etcd_client *client;         /* borrowed; NULL if the probe needs its own, which has no login */
     bool must_avoid_v2;          /* /health is a read over v2 at a member that serves it */
 
     bool is_reachable, is_healthy, is_learner;

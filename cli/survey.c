@@ -168,6 +168,8 @@ void take_survey(struct survey *survey, etcd_client *client, int64_t timeout_ms,
         survey->probes[i] = survey->members ? probe_of_member(limit, survey->members, i)
                                             : probe_of_endpoint(limit, etcd_strings_get(survey->endpoints, i));
         survey->probes[i].leader_limit = three_quarters;
+        /* A proxy lists only itself, and tells nothing about a cluster with passwords without a login. */
+        if (is_proxy(&survey->probes[i])) survey->probes[i].client = client;
     }
     survey->quorum.must_avoid_v2 = must_avoid_v2(survey, timeout_ms, listing_ms);
     for (size_t i = 0; i < survey->count; i++) survey->probes[i].must_avoid_v2 = survey->quorum.must_avoid_v2;

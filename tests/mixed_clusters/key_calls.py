@@ -225,6 +225,15 @@ def locks(client, there, own):
 
 
 @call(PLAIN)
+def lock_of_a_lease(client, there, own):
+    name = f"{there}/lock".encode()
+    lease = client.leases.grant(TTL).id
+    for value in b"first", b"again":
+        invoke(lib.etcd_lock_acquire_for_lease, client.kv._handle, None, name, len(name), value, len(value), lease, None)
+    client.leases.revoke(lease)
+
+
+@call(PLAIN)
 def locks_of_a_session(client, there, own):
     first = client.session(TTL)
     first.detach()

@@ -12,6 +12,8 @@ SENDS_NOTHING = [
     r"context_\w+|(session|lock)_context",
     r"client_(new|from_env|free|close|endpoints|set_\w+|request_timeout_ms|protocol|metrics|describe_settings|stop_auto_sync)",
     r"(kv_)?watcher_(stop|free|revision)|registration_free",
+    # These send only what the forms with flags, and etcd_watcher_next, send.
+    r"(lock_acquire|lock_try|client_lock|client_try_lock)(_async)?|watcher_try_next",
     # These ask a name server.
     r"discover_srv(_at)?",
 ]
