@@ -122,9 +122,13 @@ fn covers(compare: &Compare, read: &RangeRequest) -> bool {
 /// 3.5.28 and 3.6.9 check permissions only at the top level. Without a comparison the second branch never runs, but every
 /// member wants the rights for it: to read and write the whole range.
 pub fn envelope(operations: Vec<RequestOp>, from: Bytes, end: Bytes) -> TxnRequest {
+    TxnRequest { compare: Vec::new(), success: operations, failure: vec![rights_for(from, end)] }
+}
+
+/// For the second branch of an envelope. With an empty end it is about one key.
+pub fn rights_for(from: Bytes, end: Bytes) -> RequestOp {
     let never_run = DeleteRangeRequest { key: from, range_end: end, prev_kv: true };
-    let failure = vec![RequestOp { request: Some(Request::RequestDeleteRange(never_run)) }];
-    TxnRequest { compare: Vec::new(), success: operations, failure }
+    RequestOp { request: Some(Request::RequestDeleteRange(never_run)) }
 }
 
 /// The responses to the operations of a transaction, in order.

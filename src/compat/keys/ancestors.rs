@@ -6,7 +6,7 @@
 use bytes::Bytes;
 
 use super::call::KeysCall;
-use super::lease;
+use super::format;
 use super::lease_query::WINDOW;
 use super::tree_key::TreeKey;
 use crate::net::grpc::status::Code;
@@ -92,7 +92,7 @@ impl Ancestors {
         for (level, above) in upwards.into_iter().enumerate() {
             match sight_of(above.directory()) {
                 // Above a denied marker only a directory's TTL matters, for which the write has to be refused.
-                Some(Sight::Present(marker)) if is_above_rights && !lease::is_of_directory(marker.lease) => break,
+                Some(Sight::Present(marker)) if is_above_rights && !format::is_of_directory(marker.lease) => break,
                 Some(Sight::Present(marker)) if level >= lost_levels || marker.lease != 0 => {
                     ancestors.anchor = Some(above);
                     break;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::get::build_file;
 use super::lifetimes::Lifetimes;
 use super::nodes::{Nodes, stored};
-use super::{KeysProcedure, lease, listing};
+use super::{KeysProcedure, format, listing};
 use crate::common::error::Result;
 use crate::types::keys::OwnedOperation;
 use crate::types::kv::KvCall;
@@ -61,7 +61,7 @@ async fn run_alone(turn: Turn<'_>, procedure: &mut KeysProcedure<'_>) -> Result<
 /// Returns None if there is no file, or etcd has to be asked for its TTL.
 fn complete(procedure: &KeysProcedure<'_>, response: &RangeResponse) -> Option<Result<Value>> {
     let (file, header, state) = (response.kvs.first()?, response.header.as_ref()?, procedure.state);
-    let lifetimes = &match lease::own(&file.key, file.lease) {
+    let lifetimes = &match format::own_lease(&file.key, file.lease) {
         lease if lease == 0 || !procedure.operation.wants_ttls() => Lifetimes::default(),
         lease => Lifetimes::from_known(lease, &state.known_leases.current(file, header)?),
     };

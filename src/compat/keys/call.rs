@@ -4,9 +4,10 @@ use std::pin::pin;
 use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
+use super::format::Reason;
 use super::held_lease::{HeldLease, is_aged};
 use super::inheritance::Inheritance;
-use super::lease::{Lease, Reason};
+use super::lease::Lease;
 use super::lifetimes::Lifetimes;
 use super::nodes;
 use super::nodes::Nodes;

@@ -5,6 +5,7 @@ use bytes::Bytes;
 use super::call::{Change, KeysCall};
 use super::conditions::{comparisons, expected_value, mismatch};
 use super::deleted_tree;
+use super::format;
 use super::reach::{Found, Goal, Reach, Subject, as_marker};
 use super::refused::StoreError;
 use super::tree_key::TreeKey;
@@ -83,9 +84,8 @@ async fn delete_empty_directory(call: KeysCall<'_>) -> Result<Option<Change>> {
     let key = call.tree_key;
     // An older server would ignore the range of the comparison.
     call.require_current_server().await?;
-    let after_marker = [&key.directory()[..], b"\0"].concat();
     let request = TxnRequest {
-        compare: vec![exists(key.directory()), is_empty(after_marker.into(), key.end())],
+        compare: vec![exists(key.directory()), is_empty(format::after(&key.directory()), key.end())],
         success: vec![delete(key.directory())],
         failure: vec![read_first(key.directory(), key.end())],
     };

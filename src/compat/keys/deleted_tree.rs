@@ -6,7 +6,8 @@
 use std::time::Duration;
 
 use super::call::KeysCall;
-use super::lease::{self, Grant};
+use super::format;
+use super::lease::Grant;
 use super::lease_pool::KEPT_COUNT;
 use super::tree_pages::TreePages;
 use crate::net::deadline::MAX_SHARE;
@@ -18,7 +19,7 @@ const MAX_PLAIN_KEYS: usize = 16_000;
 /// `revision` is that of the delete, and `count` the number of keys that it has removed.
 pub async fn release_leases(call: KeysCall<'_>, revision: i64, count: i64) {
     let pool = &call.state.lease_pool;
-    let mut due = collect(call, TreePages::at(call.tree_key, revision.saturating_sub(1), count)).await;
+    let mut due = collect(call, TreePages::at(call.tree_key.directory(), revision.saturating_sub(1), count)).await;
     // The kept leases may have pushed as many older ones out.
     while due > 0 {
         let ids = pool.take_surplus(due.min(REVOKES_AT_ONCE));
@@ -46,7 +47,7 @@ async fn collect(call: KeysCall<'_>, mut pages: TreePages) -> usize {
     {
         for key in &page.keys {
             // The marker is the previous node of the delete, whose lease `on_written` settles.
-            if key.key == marker || !lease::is_ours(lease::own(&key.key, key.lease)) {
+            if key.key == marker || !format::is_ours(format::own_lease(&key.key, key.lease)) {
                 plain_keys += 1;
                 continue;
             }

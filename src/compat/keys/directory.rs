@@ -7,9 +7,10 @@ use std::sync::atomic::Ordering;
 
 use super::call::{Change, KeysCall};
 use super::directory_refusals as refusals;
+use super::format::{self, Reason};
 use super::inheritance::Inheritance;
 use super::known_leases::Known;
-use super::lease::{self, Reason};
+use super::lease;
 use super::lifetimes::Lifetimes;
 use super::reach::{as_marker, marker};
 use super::tree_move;
@@ -34,7 +35,7 @@ impl DirectoryUpdate<'_> {
     /// Returns None if the directory has changed since it was found.
     pub async fn run(self) -> Result<Option<Value>> {
         let marker = self.marker();
-        let expiring = lease::directory_of(&marker.key, marker.lease);
+        let expiring = format::directory_of(&marker.key, marker.lease);
         let has_ttl = expiring == Some(&marker.key[..]);
         match (self.options.ttl, expiring) {
             (None, _) if has_ttl => tree_move::run(self.call, None).await,

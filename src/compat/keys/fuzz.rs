@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use super::format::{is_of_file, is_refreshed};
 use super::known_leases::Known;
-use super::lease::{is_of_file, is_refreshed};
 use super::lifetimes::Lifetimes;
 use super::listing::Listing;
 use super::nodes::Nodes;

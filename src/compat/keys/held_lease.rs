@@ -6,7 +6,8 @@
 use std::time::Duration;
 
 use super::call::KeysCall;
-use super::lease::{Lease, Reason};
+use super::format::Reason;
+use super::lease::Lease;
 use crate::common::mutex::Mutex;
 use crate::v3::endpoint_attempt::Result;
 

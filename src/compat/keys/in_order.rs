@@ -16,9 +16,9 @@ use bytes::Bytes;
 use http::StatusCode;
 
 use super::call::{Change, KeysCall, Written};
+use super::format::{self, Reason};
 use super::held_lease::HeldLease;
 use super::inheritance::Inheritance;
-use super::lease::Reason;
 use super::reach::{Found, Reach, marker};
 use super::tree_key::TreeKey;
 use crate::cluster::attempt::Failed;
@@ -36,8 +36,6 @@ use crate::v3::wire::messages::{
     Compare, KeyValue, PutRequest, RangeRequest, RangeResponse, ResponseHeader, TxnRequest,
 };
 use crate::v3::wire::method;
-
-pub const NAME_DIGITS: usize = 20;
 
 /// An older revision is not used, so that a name stays close to the store's index, as in v2.
 const MAX_SNAPSHOT_AGE: Duration = Duration::from_secs(1);
@@ -306,7 +304,7 @@ impl<'a> Append<'a> {
     }
 
     fn child(&self, after: i64) -> TreeKey {
-        self.call.tree_key.child(&format!("{:0NAME_DIGITS$}", after.saturating_add(1)))
+        self.call.tree_key.child(&format::in_order_name(after.saturating_add(1).cast_unsigned()))
     }
 
     fn marker_key(&self) -> Bytes {

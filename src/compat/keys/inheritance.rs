@@ -7,8 +7,8 @@ use bytes::Bytes;
 
 use super::call::KeysCall;
 use super::directory_refusals as refusals;
+use super::format::{self, end_of};
 use super::lease;
-use super::tree_key::end_of;
 use crate::compat::txn::{Responses, envelope, has_lease, nested};
 use crate::net::grpc::status::Code;
 use crate::types::keys::Ttl;
@@ -58,7 +58,7 @@ impl Inheritance {
 
     /// The marker of the directory whose TTL applies.
     pub fn directory(&self) -> Option<Bytes> {
-        let length = lease::directory_of(&self.source, self.source_lease)?.len();
+        let length = format::directory_of(&self.source, self.source_lease)?.len();
         Some(self.source.slice(..length))
     }
 
@@ -99,7 +99,7 @@ impl Inheritance {
     }
 
     async fn prepare(&mut self, call: KeysCall<'_>, directory: &Bytes) -> Result<()> {
-        if lease::is_of_directory(call.lease) {
+        if format::is_of_directory(call.lease) {
             return Err(refusals::inside_another(call, directory));
         }
         if let Some(ttl) = call.ttl()

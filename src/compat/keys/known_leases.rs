@@ -7,7 +7,8 @@
 use std::collections::HashMap;
 use std::time::Duration;
 
-use super::lease::{Grant, is_of_file};
+use super::format::is_of_file;
+use super::lease::Grant;
 use crate::common::mutex::Mutex;
 use crate::common::random;
 use crate::v3::watch::commits::Moment;

@@ -19,8 +19,9 @@ use std::pin::pin;
 use std::time::{Duration, Instant};
 
 use super::call::{Change, KeysCall};
+use super::format::{self, Reason, is_ours};
 use super::known_leases::Known;
-use super::lease::{self, Grant, Lease, Reason, is_ours};
+use super::lease::{self, Grant, Lease};
 use super::lifetimes::Lifetimes;
 use crate::common::error::{Effect, Error};
 use crate::common::mutex::Mutex;
@@ -78,7 +79,7 @@ struct Detached {
 impl Detached {
     fn new(id: i64, grant: Option<Grant>, remainder: Duration) -> Detached {
         let shows_delete = grant.is_some_and(|grant| grant.shows_delete);
-        Detached { id, grant: grant.filter(|_| lease::is_of_file(id)), shows_delete, since: clock::now(), remainder }
+        Detached { id, grant: grant.filter(|_| format::is_of_file(id)), shows_delete, since: clock::now(), remainder }
     }
 
     fn not_for_reuse(id: i64, grant: Grant) -> Detached {
@@ -204,14 +205,14 @@ impl LeasePool {
         let mut lifetimes = Lifetimes::default();
         if let Some(mut lease) = attached {
             // A directory's lease is new, and stays with it through later terms anyway.
-            if lease::is_of_file(lease.id) && !is_proven(&lease.header, &change.header) {
+            if format::is_of_file(lease.id) && !is_proven(&lease.header, &change.header) {
                 lease = Box::pin(self.on_leader_changed(call, change, lease)).await?;
             }
             call.state.known_leases.remember(lease.id, lease.time_left.as_of(&change.header));
             lifetimes = Lifetimes::from_known(lease.id, &lease.time_left);
         }
         if let Some(previous) = &change.previous
-            && lease::own(&previous.key, previous.lease) != 0
+            && format::own_lease(&previous.key, previous.lease) != 0
             && previous.lease != change.node.lease
             && (is_ours(previous.lease) || call.wants_nodes())
         {
@@ -285,9 +286,9 @@ impl LeasePool {
         }
         // Any client may have deleted a key from a directory's lease.
         let shows_delete =
-            change.was_removed || lease::is_of_directory(id) || grant.is_some_and(|grant| grant.shows_delete);
+            change.was_removed || format::is_of_directory(id) || grant.is_some_and(|grant| grant.shows_delete);
         let is_wanted = grant.is_some_and(|grant| Some(grant.ttl) == next_ttl) && !self.0.lock().is_reuse_paused();
-        let was_refreshed = lease::is_refreshed(change.node.lease, Some(id));
+        let was_refreshed = format::is_refreshed(change.node.lease, Some(id));
         let is_kept = shows_delete || was_refreshed || is_wanted;
         let keep = |remainder| self.0.lock().add(Detached { shows_delete, ..Detached::new(id, grant, remainder) });
         if is_kept && let Some(known) = known_leases.current(previous, &change.header) {

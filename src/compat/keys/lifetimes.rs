@@ -6,8 +6,8 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, UNIX_EPOCH};
 
 use super::call::KeysCall;
+use super::format::{self, is_of_file};
 use super::known_leases::{Known, KnownLeases};
-use super::lease::{self, is_of_file};
 use super::lease_query::{LEASES, LeaseQuery, Question};
 use crate::common::error::Result;
 use crate::common::memory;
@@ -79,7 +79,7 @@ impl Lifetimes {
             return Ok(Lifetimes::default());
         }
         let known_leases = &call.state.known_leases;
-        let leased = keys.filter(|key| lease::own(&key.key, key.lease) != 0);
+        let leased = keys.filter(|key| format::own_lease(&key.key, key.lease) != 0);
         let mut leased = memory::collect(leased.map(|key| (key, known_leases.current(key, header))), LEASES)?;
         let questions = leased.iter().filter(|(_, known)| known.is_none()).map(|(key, _)| question_for(call, key));
         let query = LeaseQuery::new(questions, known_leases, *header)?;

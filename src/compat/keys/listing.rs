@@ -9,10 +9,10 @@ use std::time::Instant;
 use bytes::Bytes;
 
 use super::call::finish;
-use super::lease;
+use super::format::{self, node_key};
 use super::lifetimes::Lifetimes;
 use super::nodes::{Nodes, Tree, stored};
-use super::tree_key::{TreeKey, node_key};
+use super::tree_key::TreeKey;
 use super::{KeysProcedure, explain_deadline};
 use crate::common::error::{Error, Result};
 use crate::common::memory;
@@ -160,7 +160,7 @@ async fn read_rest(api: &Api, procedure: &KeysProcedure<'_>, unfinished: Unfinis
         page = memory::collect(response.root.entries.iter().map(|entry| stored(entry, &response.buffer)), NODES)?;
     }
     let tree = listing.finish(&procedure.root);
-    if procedure.operation.wants_ttls() && tree.keys().any(|key| lease::own(&key.key, key.lease) != 0) {
+    if procedure.operation.wants_ttls() && tree.keys().any(|key| format::own_lease(&key.key, key.lease) != 0) {
         return api.run(&WithLifetimes { procedure, header, tree }).await;
     }
     let nodes = Nodes { root: &procedure.root, lifetimes: &Lifetimes::default() };

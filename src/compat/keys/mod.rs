@@ -4,7 +4,7 @@
 //! Main types: `KeysProcedure` (a keys call as a `Procedure`), `KeysCall` (that call at one endpoint) and `TreeKey` (a
 //! v2 key and its flat keys).
 //!
-//! Start reading at `tree_key.rs`, which defines how the tree is stored. `write.rs` and `overwrite.rs` lead a write past a
+//! Start reading at `format.rs`, which defines how the tree is stored. `write.rs` and `overwrite.rs` lead a write past a
 //! dead member, and apply it at most once. The operations are in `get.rs`, `listing.rs`, `set.rs`,
 //! `in_order.rs` and `delete.rs`. `conditions.rs` translates v2's conditions, `reach.rs` and `ancestors.rs` decide which keys
 //! a write names, and `refused.rs` has the error codes and advice. `lease_pool.rs` owns the leases that give keys their TTLs,
@@ -22,11 +22,12 @@ mod delete;
 mod deleted_tree;
 mod directory;
 mod directory_refusals;
+pub mod format;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
 mod get;
 mod held_lease;
-pub mod in_order;
+mod in_order;
 mod inheritance;
 mod known_leases;
 pub mod lease;
@@ -41,8 +42,8 @@ pub mod refused;
 mod set;
 pub mod state;
 pub mod tree_key;
-mod tree_move;
-mod tree_pages;
+pub mod tree_move;
+pub mod tree_pages;
 mod write;
 
 use std::sync::Arc;

@@ -4,9 +4,9 @@ use std::cmp::Ordering;
 
 use bytes::Bytes;
 
-use super::lease;
+use super::format::{self, NodeKey, node_key};
 use super::lifetimes::Lifetimes;
-use super::tree_key::{NodeKey, TreeKey, node_key};
+use super::tree_key::TreeKey;
 use crate::common::error::Result;
 use crate::common::key_value::Entry;
 use crate::common::memory;
@@ -40,7 +40,7 @@ impl Nodes<'_> {
             has_value: true,
             created_index: index(kv.create_revision),
             modified_index: index(kv.mod_revision),
-            lifetime: self.lifetimes.add(builder, lease::own(&kv.key, kv.lease))?,
+            lifetime: self.lifetimes.add(builder, format::own_lease(&kv.key, kv.lease))?,
             ..Node::default()
         })
     }
@@ -54,7 +54,7 @@ impl Nodes<'_> {
             is_dir: true,
             created_index,
             modified_index: created_index,
-            lifetime: self.lifetimes.add(builder, lease::own(&marker.key, marker.lease))?,
+            lifetime: self.lifetimes.add(builder, format::own_lease(&marker.key, marker.lease))?,
             ..Node::default()
         })
     }

@@ -8,7 +8,8 @@
 use bytes::Bytes;
 
 use super::call::{Change, KeysCall};
-use super::lease::{self, Lease};
+use super::format;
+use super::lease::Lease;
 use super::{KeysProcedure, Step};
 use crate::common::error::{Effect, Error, Finding, Outcome, Result};
 use crate::common::simulation::{Branch, reach};
@@ -71,7 +72,7 @@ pub(super) async fn find_copy(call: KeysCall<'_>, value: Bytes, guard: Guard) ->
     };
     let attached: Option<Lease> = call.notes.leases_sent.lock().iter().find(|lease| lease.id == after.lease).copied();
     let has_our_lease =
-        if call.ttl().is_some() { attached.is_some() } else { lease::own(&after.key, after.lease) == 0 };
+        if call.ttl().is_some() { attached.is_some() } else { format::own_lease(&after.key, after.lease) == 0 };
     if !has_our_lease {
         return Ok(Value::Nothing);
     }

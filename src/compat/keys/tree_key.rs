@@ -1,8 +1,8 @@
-//! Maps v2's tree to v3's flat keys. The file `/a/b` is the key `/a/b`. The directory `/a` is the key `/a/`, called its
-//! marker, and all keys with that prefix. So `etcdctl get --prefix /a/` lists the directory.
+//! Resolves the key of a call, and names the flat keys that `format.rs` gives it and its directories.
 
 use bytes::Bytes;
 
+use super::format;
 use crate::common::error::{Error, Result};
 use crate::common::percent;
 use crate::common::status::Status;
@@ -60,12 +60,12 @@ impl TreeKey {
 
     /// The directory's marker, which is also the start of its key range.
     pub fn directory(&self) -> Bytes {
-        Bytes::from(format!("{}/", self.path))
+        format::marker_of(&self.path).into()
     }
 
     /// The exclusive end of the directory's key range.
     pub fn end(&self) -> Bytes {
-        Bytes::from(format!("{}0", self.path))
+        format::end_of(self.path.as_bytes())
     }
 
     /// The directories above the key, from the top. The root is omitted, since it always exists.
@@ -93,32 +93,6 @@ impl TreeKey {
     pub fn child(&self, name: &str) -> TreeKey {
         TreeKey { path: format!("{}/{name}", self.path), root: self.root }
     }
-}
-
-/// The exclusive end of the key range that a marker begins.
-pub fn end_of(marker: &[u8]) -> Bytes {
-    [marker.strip_suffix(b"/").unwrap_or(marker), b"0"].concat().into()
-}
-
-/// A flat key as v2 would show it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct NodeKey<'a> {
-    /// Such as `/a/b`; a directory has no trailing slash either.
-    pub key: &'a str,
-    /// Whether it is the marker of a directory.
-    pub is_directory: bool,
-}
-
-/// Returns None for a key that is not valid in v2's tree, such as `a`, `/a//b` or invalid UTF-8. A v3 program can
-/// create such keys.
-pub fn node_key<'a>(root: &str, flat: &'a [u8]) -> Option<NodeKey<'a>> {
-    let below = std::str::from_utf8(flat).ok()?.strip_prefix(root)?;
-    let is_directory = below.ends_with('/');
-    let key = if is_directory { below.get(..below.len() - 1)? } else { below };
-    // Splits bytes for speed: names are short, and a listing has many.
-    let mut segments = key.strip_prefix('/')?.as_bytes().split(|byte| *byte == b'/');
-    let is_valid = segments.all(|segment| !matches!(segment, b"" | b"." | b".."));
-    is_valid.then_some(NodeKey { key, is_directory })
 }
 
 #[cfg(test)]
@@ -173,17 +147,5 @@ mod tests {
             let error = TreeKey::new("key", &with_prefix(prefix), "/a").expect_err(prefix);
             assert_eq!(error.status(), Status::Unsupported);
         }
-    }
-
-    #[test]
-    fn flat_keys_are_shown_as_v2_would_name_them() {
-        let file = |key| Some(NodeKey { key, is_directory: false });
-        assert_eq!(node_key("", b"/a/b"), file("/a/b"));
-        assert_eq!(node_key("", b"/a/b/"), Some(NodeKey { key: "/a/b", is_directory: true }));
-        assert_eq!(node_key("/team", b"/team/a"), file("/a"));
-        for foreign in [&b"a"[..], b"/", b"", b"/a//b", b"/a/../b", b"/./a", b"/a//", b"\xff"] {
-            assert_eq!(node_key("", foreign), None, "{foreign:?}");
-        }
-        assert_eq!(node_key("/team", b"/teamwork"), None);
     }
 }

@@ -10,10 +10,10 @@ use bytes::Bytes;
 
 use super::call::{Change, KeysCall};
 use super::directory_refusals as refusals;
+use super::format::{self, node_key};
 use super::lease::{self, Lease};
 use super::lease_query::{LEASES, WINDOW};
 use super::reach::as_marker;
-use super::tree_key::node_key;
 use super::tree_pages::TreePages;
 use crate::common::memory;
 use crate::compat::txn::{Responses, envelope, exists, nested, put, was_changed_before};
@@ -22,16 +22,35 @@ use crate::rt::future::join_bounded;
 use crate::types::value::Value;
 use crate::v3::endpoint_attempt::{AttemptError, Result};
 use crate::v3::refusal_code::RefusalCode;
-use crate::v3::wire::messages::{Compare, KeyValue, PutRequest, TxnRequest};
+use crate::v3::wire::messages::{Compare, KeyValue, PutRequest, RequestOp, TxnRequest};
 
 /// How many keys can move, besides the directory's marker.
 pub const MAX_MOVED_KEYS: usize = 1000;
 
 /// etcd takes 128 operations along each path through nested transactions.
-const KEYS_PER_GROUP: usize = 64;
+const OPERATIONS_PER_GROUP: usize = 64;
 
 /// For a call that has no deadline, or a distant one.
 const MAX_LOST_TRIES: u32 = 32;
+
+/// Moves a key to another lease, or with 0 to none. etcd refuses that if the key is missing, which no comparison of a
+/// range would see.
+pub fn to_lease(key: Bytes, lease: i64) -> PutRequest {
+    PutRequest { key, lease, ignore_value: true, ..Default::default() }
+}
+
+/// Holds if no key below the marker has been put since the revision.
+pub fn is_unchanged(marker: Bytes, revision: i64) -> Compare {
+    Compare { range_end: format::end_of(&marker), ..was_changed_before(marker, revision.saturating_add(1)) }
+}
+
+/// The transaction of a move, for an envelope. The operations may also concern other keys, which `compare` then guards.
+pub fn transaction(marker: Bytes, revision: i64, mut compare: Vec<Compare>, operations: Vec<RequestOp>) -> TxnRequest {
+    compare.push(is_unchanged(marker, revision));
+    let groups = operations.chunks(OPERATIONS_PER_GROUP);
+    let success = groups.map(|group| nested(TxnRequest { success: group.to_vec(), ..Default::default() })).collect();
+    TxnRequest { compare, success, failure: Vec::new() }
+}
 
 /// `target` is a new lease, or None to remove the TTL. Returns None if the tree has changed, and the call has to begin again.
 pub async fn run(call: KeysCall<'_>, target: Option<Lease>) -> Result<Option<Value>> {
@@ -93,7 +112,7 @@ struct Plan<'a> {
 impl<'a> Plan<'a> {
     /// Returns None if the directory has gone.
     async fn read(call: KeysCall<'a>, target: i64) -> Result<Option<Plan<'a>>> {
-        let mut pages = TreePages::new(call.tree_key);
+        let mut pages = TreePages::new(call.tree_key.directory());
         let mut page = pages.next(call.attempt).await?;
         let Some(first) = page.keys.first().cloned() else { return Ok(None) };
         let mut plan = Plan {
@@ -118,7 +137,7 @@ impl<'a> Plan<'a> {
 
     fn add(&mut self, stored: &KeyValue) -> Result<()> {
         let directory = self.call.tree_key.directory();
-        let expiring = lease::directory_of(&stored.key, stored.lease);
+        let expiring = format::directory_of(&stored.key, stored.lease);
         let is_inheriting = expiring == Some(&directory[..]);
         if self.target == 0 {
             return if is_inheriting || stored.key == directory { self.add_move(stored) } else { Ok(()) };
@@ -128,7 +147,7 @@ impl<'a> Plan<'a> {
             _ if is_inheriting || stored.lease == 0 => self.add_move(stored),
             Some(other) if other.len() < directory.len() => Err(refusals::inside_another(self.call, other)),
             Some(other) => Err(refusals::around_another(self.call, other)),
-            None if lease::is_of_file(stored.lease) => {
+            None if format::is_of_file(stored.lease) => {
                 memory::reserve(&mut self.file_leases, 1, LEASES)?;
                 self.file_leases.push(stored.lease);
                 Ok(())
@@ -140,10 +159,10 @@ impl<'a> Plan<'a> {
     fn add_move(&mut self, stored: &KeyValue) -> Result<()> {
         // A copy, because the key would keep its whole page in memory.
         let key = Bytes::copy_from_slice(&stored.key);
-        if key.ends_with(b"/") {
+        if format::is_marker(&key) {
             self.markers.insert(key.clone());
         }
-        self.add_put(PutRequest { key, lease: self.target, ignore_value: true, ..Default::default() })
+        self.add_put(to_lease(key, self.target))
     }
 
     /// A v3 program puts none, and later writes need them to find the lease.
@@ -151,7 +170,7 @@ impl<'a> Plan<'a> {
         let top = self.call.tree_key.directory().len();
         for length in top..key.len() {
             let above = key.get(..length).unwrap_or_default();
-            if above.ends_with(b"/") && !self.markers.contains(above) && node_key(self.call.root, above).is_some() {
+            if format::is_marker(above) && !self.markers.contains(above) && node_key(self.call.root, above).is_some() {
                 let marker = Bytes::copy_from_slice(above);
                 self.markers.insert(marker.clone());
                 self.add_put(PutRequest { key: marker, lease: self.target, ..Default::default() })?;
@@ -195,13 +214,8 @@ impl<'a> Plan<'a> {
         if puts.is_empty() {
             return Ok(None);
         }
-        let is_unchanged =
-            Compare { range_end: tree.end(), ..was_changed_before(tree.directory(), revision.saturating_add(1)) };
-        let mut guarded = TxnRequest { compare: vec![exists(first.key.clone()), is_unchanged], ..Default::default() };
-        for group in puts.chunks(KEYS_PER_GROUP) {
-            let success = group.iter().cloned().map(put).collect();
-            guarded.success.push(nested(TxnRequest { success, ..Default::default() }));
-        }
+        let operations = puts.into_iter().map(put).collect();
+        let guarded = transaction(tree.directory(), revision, vec![exists(first.key.clone())], operations);
         let request = envelope(vec![nested(guarded)], tree.directory(), tree.end());
         let (header, response) = call.send_txn(&request).await.map_err(|why| refusals::if_too_large(call, why))?;
         if !Responses::new(response).innermost()?.succeeded {

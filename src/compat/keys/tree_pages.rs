@@ -5,7 +5,7 @@
 
 use bytes::Bytes;
 
-use super::tree_key::TreeKey;
+use super::format;
 use crate::cluster::attempt::Failed;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use crate::v3::wire::messages::range_request::SortTarget;
@@ -15,6 +15,7 @@ use crate::v3::wire::method;
 /// The most keys of a page. etcd holds their values in memory while it builds the response.
 const PAGE_KEYS: i64 = 1024;
 
+#[derive(Clone)]
 pub struct TreePages {
     /// For the next page.
     request: RangeRequest,
@@ -30,10 +31,10 @@ pub struct Page {
 
 impl TreePages {
     /// Reads the tree as it is now.
-    pub fn new(tree: &TreeKey) -> TreePages {
+    pub fn new(marker: Bytes) -> TreePages {
         let request = RangeRequest {
-            key: tree.directory(),
-            range_end: tree.end(),
+            range_end: format::end_of(&marker),
+            key: marker,
             limit: PAGE_KEYS,
             keys_only: true,
             ..Default::default()
@@ -42,8 +43,8 @@ impl TreePages {
     }
 
     /// Reads the tree as it was at a revision, when it had `count` keys.
-    pub fn at(tree: &TreeKey, revision: i64, count: i64) -> TreePages {
-        TreePages { request: RangeRequest { revision, ..TreePages::new(tree).request }, remaining: Some(count) }
+    pub fn at(marker: Bytes, revision: i64, count: i64) -> TreePages {
+        TreePages { request: RangeRequest { revision, ..TreePages::new(marker).request }, remaining: Some(count) }
     }
 
     pub async fn next(&mut self, attempt: EndpointAttempt<'_>) -> Result<Page> {
@@ -57,7 +58,7 @@ impl TreePages {
             }
         };
         if let Some(last) = page.keys.last() {
-            self.request.key = after(&last.key);
+            self.request.key = format::after(&last.key);
         }
         let length = i64::try_from(page.keys.len()).unwrap_or(i64::MAX);
         self.remaining = self.remaining.map(|remaining| remaining.saturating_sub(length));
@@ -78,7 +79,7 @@ impl TreePages {
         if let Some(last) = keys.last()
             && keys.iter().all(|key| key.lease == 0)
         {
-            keys = self.read_with_leases(attempt, after(&last.key)).await?.keys;
+            keys = self.read_with_leases(attempt, format::after(&last.key)).await?.keys;
         }
         let is_last = !response.more || keys.is_empty();
         Ok(Page { header, keys, is_last })
@@ -90,8 +91,8 @@ impl TreePages {
     }
 
     async fn read_with_leases(&self, attempt: EndpointAttempt<'_>, range_end: Bytes) -> Result<Page> {
-        let sort_target = SortTarget::Value.into();
-        let request = RangeRequest { range_end, limit: 0, sort_target, ..self.request.clone() };
+        let request =
+            RangeRequest { revision: self.request.revision, ..with_leases(self.request.key.clone(), range_end) };
         let response: RangeResponse = attempt.send_auxiliary(method::RANGE, &request).await?;
         let mut keys = response.kvs;
         keys.sort_unstable_by(|left, right| left.key.cmp(&right.key));
@@ -99,7 +100,7 @@ impl TreePages {
     }
 }
 
-/// The first key that can follow this one.
-fn after(key: &[u8]) -> Bytes {
-    [key, b"\0"].concat().into()
+/// Reads all keys of a range with their leases, in any order.
+pub fn with_leases(key: Bytes, range_end: Bytes) -> RangeRequest {
+    RangeRequest { key, range_end, keys_only: true, sort_target: SortTarget::Value.into(), ..Default::default() }
 }

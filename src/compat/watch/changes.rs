@@ -11,15 +11,14 @@ use crate::common::error::Result;
 use crate::common::key_value::Entry;
 use crate::common::memory;
 use crate::compat::State;
-use crate::compat::keys::in_order::NAME_DIGITS;
+use crate::compat::keys::format::{self, NodeKey, is_refreshed, node_key};
 use crate::compat::keys::lease_query::{LEASES, LeaseQuery, Question};
 use crate::compat::keys::lifetimes::Lifetimes;
 use crate::rt::clock;
 
-use crate::compat::keys::lease::{self, is_refreshed};
 use crate::compat::keys::nodes;
 use crate::compat::keys::nodes::Nodes;
-use crate::compat::keys::tree_key::{NodeKey, TreeKey, node_key};
+use crate::compat::keys::tree_key::TreeKey;
 use crate::rt::context::within;
 use crate::types::kv::events::Event;
 use crate::types::response::{Builder, Node, Response};
@@ -114,7 +113,7 @@ impl<'a> Change<'a> {
     /// A key without a TTL of its own expires only with its directory, and is then no change of its own. So if the watch
     /// includes that directory's marker, the key was deleted.
     pub fn for_watch_of(self, tree_key: &TreeKey) -> Change<'a> {
-        let expiring = self.previous.and_then(|previous| lease::directory_of(self.flat(), previous.entry.lease));
+        let expiring = self.previous.and_then(|previous| format::directory_of(self.flat(), previous.entry.lease));
         let is_plain_key_inside =
             expiring.is_some_and(|marker| marker != self.flat() && marker.starts_with(&tree_key.directory()));
         Change { may_be_expiry: self.may_be_expiry && !is_plain_key_inside, ..self }
@@ -141,7 +140,7 @@ impl<'a> Change<'a> {
 
     /// Only an update gives an existing directory a TTL, repeats it or takes it away.
     fn is_update_of_ttl(&self) -> bool {
-        let has_ttl = |stored: Stored<'_>| lease::is_of_directory(stored.own_lease());
+        let has_ttl = |stored: Stored<'_>| format::is_of_directory(stored.own_lease());
         self.kv.entry.version > 1 && (has_ttl(self.kv) || self.previous.is_some_and(has_ttl))
     }
 
@@ -182,7 +181,7 @@ impl<'a> Change<'a> {
 
     fn has_in_order_name(&self) -> bool {
         let name = self.node_key.key.rsplit('/').next().unwrap_or_default();
-        name.len() == NAME_DIGITS && name.bytes().all(|byte| byte.is_ascii_digit())
+        format::is_in_order_name(name)
     }
 
     /// The size of its keys and values in bytes.
@@ -231,7 +230,7 @@ impl<'a> Stored<'a> {
     }
 
     fn own_lease(self) -> i64 {
-        lease::own(self.entry.key.of(self.buffer), self.entry.lease)
+        format::own_lease(self.entry.key.of(self.buffer), self.entry.lease)
     }
 
     fn to_message(self) -> KeyValue {
