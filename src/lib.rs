@@ -1,10 +1,24 @@
-//! libetcd_client: the etcd client for native programs, behind the C API of `include/etcd_client.h`.
+//! An etcd client whose calls fail over, whose watches and leases resume, and whose logins renew themselves.
 //!
-//! Each folder imports only the folders before it: `common`, `ffi`, `rt`, `types`, `net`, `cluster`, `v2`, `v3`,
-//! `compat`, `client`, `recipes`, `capi`. CONTRIBUTING.md says what each one knows, and follows a call through them.
-//! Only `capi` and `testing` are public.
+//! A [`Client`] is made from a [`Config`]. Each operation returns a [`Call`], which can be waited for, or awaited on any
+//! executor.
 //!
-//! A new native v3 operation starts in `v3`; `v3/mod.rs` lists the steps.
+//! ```
+//! use etcd_client::{Client, Config};
+//!
+//! let config = Config::new().endpoints(["http://127.0.0.1:2379"]);
+//! # let Some(config) = etcd_client::testing::example_config(config) else { return Ok(()) };
+//! let client = Client::new(config)?;
+//! client.kv().put("greeting", "hello").wait()?;
+//! let response = client.kv().get("greeting").wait()?;
+//! assert_eq!(response.kvs[0].value(), b"hello");
+//! # Ok::<(), etcd_client::Error>(())
+//! ```
+//!
+//! [`capi`] has the same library as C functions.
+
+// Each folder imports only the folders before it: `common`, `ffi`, `rt`, `types`, `net`, `cluster`, `v2`, `v3`,
+// `compat`, `client`, `recipes`, `api`, `capi`. CONTRIBUTING.md says what each one knows, and follows a call through them.
 
 #![deny(
     clippy::unwrap_used,
@@ -27,6 +41,7 @@
 // Newer compilers look deeper into futures for whether they are Send, and will not do without: rust#159228.
 #![recursion_limit = "256"]
 
+mod api;
 // Its comments become the C header, where brackets are not links.
 #[allow(rustdoc::broken_intra_doc_links)]
 pub mod capi;
@@ -41,6 +56,8 @@ mod rt;
 mod types;
 mod v2;
 mod v3;
+
+pub use self::api::*;
 
 /// Everything besides the C API that the tests need. It is not stable.
 #[doc(hidden)]
@@ -60,6 +77,20 @@ pub mod testing {
         pub use crate::common::simulation::{Branch, CURRENT, Simulation, Socket, Task, Timer};
         pub use crate::ffi::panics::as_the_host;
         pub use crate::rt::clock::RESUMED_AT;
+    }
+
+    /// Points an example of the documentation at the etcd of `make test-rust-api`, with keys of its own. Without that
+    /// etcd it returns None, and the example ends. The variable is not etcdctl's, which may name a cluster that matters.
+    pub fn example_config(config: crate::Config) -> Option<crate::Config> {
+        let endpoints = std::env::var("ETCD_TEST_EXAMPLE_ENDPOINTS").ok()?;
+        let root = format!("/example-{}", std::process::id());
+        Some(config.set("endpoints", endpoints).namespace(format!("{root}/")).set("v3_root", root))
+    }
+
+    /// A client with `example_config`.
+    #[expect(clippy::expect_used, reason = "the example must fail, and not end as if there were no etcd")]
+    pub fn example_client() -> Option<crate::Client> {
+        Some(crate::Client::new(example_config(crate::Config::new())?).expect("a client"))
     }
 
     /// The path of the header that build.rs generated; a test compares it with the committed one.

@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 use syn::visit::{self, Visit};
 
 /// Each folder imports only the folders before it.
-const FOLDERS: [&str; 12] =
-    ["common", "ffi", "rt", "types", "net", "cluster", "v2", "v3", "compat", "client", "recipes", "capi"];
+const FOLDERS: [&str; 13] =
+    ["common", "ffi", "rt", "types", "net", "cluster", "v2", "v3", "compat", "client", "recipes", "api", "capi"];
 
 /// Imports that are forbidden although the order allows them.
 const FORBIDDEN: [(&str, &str); 8] = [
@@ -235,7 +235,7 @@ fn a_type_has_its_methods_in_its_own_folder() {
 fn only_the_listed_modules_are_public() {
     let root = read(&src().join("lib.rs"));
     let public =
-        root.lines().filter(|line| line.starts_with("pub ")).map(|line| line.trim_end_matches([';', ' ', '{']));
+        root.lines().filter(|line| line.starts_with("pub mod ")).map(|line| line.trim_end_matches([';', ' ', '{']));
     assert_eq!(public.collect::<Vec<_>>(), PUBLIC_MODULES.map(|name| format!("pub mod {name}")));
 }
 

@@ -53,11 +53,11 @@ test:: ## use: Run each API on a real etcd, from every language
 	@$(MAKE) --no-print-directory tools FOR=test
 	@$(REQUIRE_ETCD)
 	@echo "Compiling the tests, which takes some minutes the first time."
-	@cargo test --quiet --no-run $(call RUST_SUITES,scripted real_etcd)
+	@cargo test --quiet --no-run $(call RUST_SUITES,scripted real_etcd rust_api)
 	@cargo test --quiet --no-run $(call UNIT_TESTS,libetcd_client)
 test::
 	@echo "Running the suites, two at a time. Each prints its output when it ends."
-	@$(MAKE) --silent --jobs=2 --output-sync=recurse TIER=quick $(USUAL_ETCD) test-real-etcd test-unit test-c test-cpp scenarios
+	@$(MAKE) --silent --jobs=2 --output-sync=recurse TIER=quick $(USUAL_ETCD) test-real-etcd test-unit test-rust-api test-c test-cpp scenarios
 test::
 	@$(MAKE) --silent TIER=quick test-scripted
 
@@ -68,9 +68,15 @@ staged-debug:
 
 # The suites of `make test`.
 
-.PHONY: test-unit test-scripted test-real-etcd test-c test-cpp scenarios
+.PHONY: test-unit test-rust-api test-scripted test-real-etcd test-c test-cpp scenarios
 test-unit:
 	$(THREADS) $(call CARGO_TEST,$(call UNIT_TESTS,libetcd_client))
+
+# The examples of the documentation write keys, so they always get an etcd of their own.
+test-rust-api: ## develop: Run the tests and the examples of the Rust API
+	$(THREADS) $(call CARGO_TEST,$(call RUST_SUITES,rust_api))
+	MAKEFLAGS= ETCD_ENDPOINTS= scripts/with-etcd sh -c 'ETCD_TEST_EXAMPLE_ENDPOINTS=$$ETCD_ENDPOINTS exec "$$@"' sh \
+		$(call CARGO_TEST,--workspace --doc)
 
 # With four threads, these tests leave more than one processor idle.
 test-scripted:
@@ -94,7 +100,7 @@ scenarios: staged-debug
 
 SIMULATED_SUITES := timing seeds schedules command
 DIFFERENTIAL_SUITES := against_go against_model against_v2
-SUITES_WITH_A_TARGET := scripted real_etcd catalogue histories recovery deployments availability $(SIMULATED_SUITES) $(DIFFERENTIAL_SUITES)
+SUITES_WITH_A_TARGET := scripted real_etcd rust_api catalogue histories recovery deployments availability $(SIMULATED_SUITES) $(DIFFERENTIAL_SUITES)
 ALL_SUITES = $(shell cargo metadata --no-deps --format-version=1 | jq --raw-output '.packages[].targets[] | select(.kind == ["test"]).name')
 OTHER_SUITES = $(filter-out $(SUITES_WITH_A_TARGET),$(or $(ALL_SUITES),$(error This target needs jq, which `make tools` installs)))
 

@@ -1,4 +1,4 @@
-//! The exported C functions. Each converts its arguments, calls `client` or `recipes` and converts the result; it makes
+//! The exported C functions. Each converts its arguments, calls `api` and converts the result; it makes
 //! no decisions. cbindgen turns the doc comments into `include/etcd_client.h`, so they are written for C programmers.
 //! `build.rs` lists the files in the header's order.
 //!

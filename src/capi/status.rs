@@ -2,7 +2,7 @@
 
 use std::ffi::c_char;
 
-use crate::common::status::Status;
+use crate::api::raw::Status;
 
 /// The result of a call: ETCD_OK or one of the ETCD_ERR_ constants. The range identifies the source of an error: 1 to
 /// 99 the caller, 100 to 199 the context, 200 to 299 the cluster, 300 to 399 one endpoint, 400 to 499 the response, 900

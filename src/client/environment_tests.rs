@@ -240,7 +240,7 @@ fn advice_names_the_source_of_the_login_in_every_language() {
         (filled(&[("password", "secret")], &LOGIN), "ETCDCTL_USER and the setting password"),
     ] {
         let client = Client::new(config).unwrap();
-        assert_eq!(Language::ALL.map(|language| advice(&client, origins::LOGIN, language)), [source; 6]);
+        assert_eq!(Language::ALL.map(|language| advice(&client, origins::LOGIN, language)), [source; 7]);
     }
 }
 

@@ -11,8 +11,11 @@ use super::status::Status;
 /// Whether a write was applied. The outcome of a call is the maximum of the outcomes of its attempts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Outcome {
+    /// It was not applied and never will be, so it is safe to repeat.
     NotApplied = 0,
+    /// It may have been applied, or may be applied later. Check before repeating it.
     MaybeApplied = 1,
+    /// It was applied, but its response could not be used.
     Applied = 2,
 }
 

@@ -7,16 +7,21 @@ use super::error::{breaks_line, one_line};
 use super::language::Language;
 use super::secrets::Secrets;
 
+/// The level of a log message. Each includes the ones before it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Level {
+    /// The library could not do something.
     Error = 1,
+    /// Something begins to fail, or a session or lock is lost.
     Warn = 2,
+    /// A failure ends, or the endpoints change.
     Info = 3,
+    /// Every attempt and its failure.
     Debug = 4,
 }
 
 impl Level {
-    pub fn from_number(number: i32) -> Option<Level> {
+    pub(crate) fn from_number(number: i32) -> Option<Level> {
         [Level::Error, Level::Warn, Level::Info, Level::Debug].into_iter().find(|level| *level as i32 == number)
     }
 }

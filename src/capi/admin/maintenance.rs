@@ -5,7 +5,7 @@ use std::ptr;
 
 use super::member_status;
 use super::member_status::{etcd_member_status, id_text};
-use crate::capi::border::client_handle::Finished;
+use crate::api::raw::Finished;
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
@@ -317,7 +317,7 @@ pub unsafe extern "C" fn etcd_maintenance_snapshot(
     };
     call::with(client, context, error, |owner, context| {
         let (endpoint, path) = (strings::owned_text("endpoint", endpoint)?, strings::text("path", path)?);
-        owner.client.snapshot(context, endpoint, path, &on_progress)
+        owner.core().snapshot(context, endpoint, path, &on_progress)
     })
 }
 

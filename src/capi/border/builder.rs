@@ -4,10 +4,8 @@
 use std::ptr;
 
 use super::guard;
+use crate::api::raw::{Error, Result, Status, language};
 use crate::capi::status::etcd_status;
-use crate::common::error::{Error, Result};
-use crate::common::language;
-use crate::common::status::Status;
 use crate::ffi::handle::{Boxed, Handle};
 use crate::ffi::{handle, panics};
 
@@ -85,6 +83,14 @@ pub(crate) unsafe fn optional<'a, T, H: Handle<Value = Builder<T>>>(
     pointer: *const H,
 ) -> Result<Option<&'a T>> {
     if pointer.is_null() { Ok(None) } else { required(argument, pointer).map(Some) }
+}
+
+/// Passes the argument `options` to `body`, or the defaults for NULL.
+pub(crate) unsafe fn with_options<T: Default, R, H: Handle<Value = Builder<T>>>(
+    options: *const H,
+    body: impl FnOnce(&T) -> R,
+) -> Result<R> {
+    Ok(body(optional("options", options)?.unwrap_or(&T::default())))
 }
 
 #[cold]

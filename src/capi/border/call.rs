@@ -2,23 +2,81 @@
 
 use std::ffi::CStr;
 use std::ptr;
-use std::sync::Arc;
 
-use super::client_handle::{ClientHandle, Finished};
 use super::context::etcd_context;
 use super::error::etcd_error;
-use super::future::{FutureHandle, etcd_future};
+use super::future::{FutureView, etcd_future};
 use super::guard;
+use crate::api::raw::{self, Context, Finished, FutureHandle, Kind, PendingCall, Result, after_panic};
+use crate::api::{Call, Client, Output};
 use crate::capi::status::etcd_status;
-use crate::client::call::{Call, PendingCall};
-use crate::common::error::{Error, Outcome, Result};
-use crate::common::status::Status;
 use crate::ffi::handle::{Counted, Handle};
 use crate::ffi::panics;
-use crate::rt::context::Context;
-use crate::types::value::{Kind, Output};
 
 /// A handle on which the application makes calls: a client, or an object that belongs to one.
+pub(crate) trait Owner: Handle {
+    /// The name of such an argument in the header.
+    const NAME: &str;
+
+    fn client(value: &Self::Value) -> &Client;
+
+    /// What a function works on. `client` is the function's own clone, which lasts if another thread frees the handle.
+    fn lend<'a>(value: &'a Self::Value, _client: &'a Client) -> &'a Self::Value {
+        value
+    }
+}
+
+/// Runs a blocking call. `prepare` converts the C arguments, and `put` hands the result to C.
+pub(crate) unsafe fn blocking<H: Owner, T: Output>(
+    owner: *mut H,
+    context: *const etcd_context,
+    error: *mut *mut etcd_error,
+    prepare: impl FnOnce(&H::Value) -> Result<Call<T>>,
+    put: impl FnOnce(T::Raw, Finished<'_>) -> Result<()>,
+) -> etcd_status {
+    direct(owner, context, error, |value, context| prepare(value)?.wait_raw(context, put))
+}
+
+/// Starts an asynchronous call. Invalid arguments are also reported through the future.
+pub(crate) unsafe fn future<H: Owner, T: Output>(
+    owner: *mut H,
+    context: *const etcd_context,
+    prepare: impl FnOnce(&H::Value) -> Result<Call<T>>,
+) -> *mut etcd_future {
+    give_future(Call::<T>::kind(), || enter(owner, context, |value, context| prepare(value)?.start_raw(context)))
+}
+
+/// Runs a function that is no `Call`. Another thread may free the handle once `body` blocks, so that clones what it needs.
+pub(crate) unsafe fn direct<H: Owner>(
+    owner: *mut H,
+    context: *const etcd_context,
+    error: *mut *mut etcd_error,
+    body: impl FnOnce(&H::Value, Option<&Context>) -> Result<()>,
+) -> etcd_status {
+    guard::fallible(error, || enter(owner, context, body))
+}
+
+/// Runs `body`, unless a handle is invalid, or the client was inherited through fork or poisoned by a panic.
+unsafe fn enter<H: Owner, T>(
+    owner: *mut H,
+    context: *const etcd_context,
+    body: impl FnOnce(&H::Value, Option<&Context>) -> Result<T>,
+) -> Result<T> {
+    let value = guard::required(H::NAME, owner.cast_const())?;
+    let client = H::client(value).clone();
+    let context = guard::optional("context", context)?.cloned();
+    client.call(|_| body(H::lend(value, &client), context.as_ref()))
+}
+
+/// Hands the future that `start` makes to C, or else one that has its error.
+fn give_future(kind: Kind, start: impl FnOnce() -> Result<FutureHandle>) -> *mut etcd_future {
+    guard::infallible(ptr::null_mut(), || {
+        let running = start().unwrap_or_else(|error| FutureHandle::failed(kind, after_panic(error)));
+        Counted::<etcd_future>::new(FutureView::new(running)).give()
+    })
+}
+
+/// Like `Owner`, for a handle whose calls are not those of `api`.
 pub(crate) trait Subject: Handle {
     /// The name of such an argument in the header.
     const ARGUMENT: &str;
@@ -26,7 +84,7 @@ pub(crate) trait Subject: Handle {
     type Object;
 
     /// Returns new references, so that another thread may free the handle during the call.
-    fn share(value: &Self::Value) -> (Arc<ClientHandle>, Self::Object);
+    fn share(value: &Self::Value) -> (Client, Self::Object);
 }
 
 /// Runs a function that is no `Call`, unless the client was inherited through fork or poisoned by a panic.
@@ -49,18 +107,14 @@ pub(crate) unsafe fn run<H: Subject, T: Send + 'static>(
     subject: *mut H,
     context: *const etcd_context,
     error: *mut *mut etcd_error,
-    prepare: impl FnOnce(H::Object) -> Result<Call<T>>,
+    prepare: impl FnOnce(H::Object) -> Result<raw::Call<T>>,
     put: impl FnOnce(T, Finished<'_>) -> Result<()>,
 ) -> etcd_status {
     guard::fallible(error, || {
         let (owner, object, context) = arguments(subject, context)?;
         owner.call(|_| {
             let call = panics::catch(|| prepare(object)).map_err(after_panic)??;
-            let finished = Finished { owner: &owner, is_write: call.is_write() };
-            finished.catch(|| {
-                let value = owner.run(operation, call, context.as_ref())?;
-                put(value, finished)
-            })
+            owner.finish(operation, call, context.as_ref(), put)
         })
     })
 }
@@ -71,47 +125,22 @@ pub(crate) fn no_value((): (), _: Finished<'_>) -> Result<()> {
 }
 
 /// Starts an asynchronous call. Invalid arguments are also reported through the future.
-pub(crate) unsafe fn start<H: Subject, T: Output + 'static>(
+pub(crate) unsafe fn start<H: Subject, T: raw::Output + 'static>(
     operation: &'static CStr,
     subject: *mut H,
     context: *const etcd_context,
-    prepare: impl FnOnce(H::Object) -> Result<Call<T>>,
+    prepare: impl FnOnce(H::Object) -> Result<raw::Call<T>>,
 ) -> *mut etcd_future {
-    future_of(T::KIND, subject, context, |owner, object, context| {
-        let mut call = prepare(object)?;
-        let after_call = owner.client.trace(operation, &mut call);
-        let pending = call.pending(&owner.client, context);
-        if owner.client.cluster().config.has_lazy_futures {
-            let trace = call.traced(operation).clone();
-            let start = move |owner: &ClientHandle, pending: &PendingCall| {
-                owner.call(|client| client.start(call, pending)).map_err(after_panic)
-            };
-            return Ok(FutureHandle::new(T::KIND, pending, after_call, owner.clone()).lazy(trace, Box::new(start)));
-        }
-        match owner.client.start(call, &pending) {
-            Ok(()) => Ok(FutureHandle::new(T::KIND, pending, after_call, owner.clone())),
-            Err(error) => {
-                if let Some(after_call) = after_call {
-                    after_call(Some(owner.redact(error.clone())));
-                }
-                Err(error)
-            }
-        }
-    })
+    future_of(T::KIND, subject, context, |owner, object, context| owner.start(operation, prepare(object)?, context))
 }
 
 /// Starts the asynchronous form of a wait. Like the blocking form, it is no call for hooks and metrics.
-pub(crate) unsafe fn start_wait<H: Subject, T: Output + 'static>(
+pub(crate) unsafe fn start_wait<H: Subject, T: raw::Output + 'static>(
     subject: *mut H,
     context: *const etcd_context,
-    prepare: impl FnOnce(H::Object) -> Result<Call<T>>,
+    prepare: impl FnOnce(H::Object) -> Result<raw::Call<T>>,
 ) -> *mut etcd_future {
-    new_future(T::KIND, subject, context, |owner, object, context| {
-        let call = prepare(object)?;
-        let pending = call.pending(&owner.client, context);
-        owner.client.start(call, &pending)?;
-        Ok(pending)
-    })
+    new_future(T::KIND, subject, context, |owner, object, context| owner.start_wait(prepare(object)?, context))
 }
 
 /// Makes the future of the call that `start` starts, which has no hook.
@@ -119,7 +148,7 @@ pub(crate) unsafe fn new_future<H: Subject>(
     kind: Kind,
     subject: *mut H,
     context: *const etcd_context,
-    start: impl FnOnce(&ClientHandle, H::Object, Option<&Context>) -> Result<PendingCall>,
+    start: impl FnOnce(&Client, H::Object, Option<&Context>) -> Result<PendingCall>,
 ) -> *mut etcd_future {
     future_of(kind, subject, context, |owner, object, context| {
         Ok(FutureHandle::new(kind, start(owner, object, context)?, None, owner.clone()))
@@ -131,26 +160,18 @@ unsafe fn future_of<H: Subject>(
     kind: Kind,
     subject: *mut H,
     context: *const etcd_context,
-    make: impl FnOnce(&Arc<ClientHandle>, H::Object, Option<&Context>) -> Result<FutureHandle>,
+    make: impl FnOnce(&Client, H::Object, Option<&Context>) -> Result<FutureHandle>,
 ) -> *mut etcd_future {
-    let started = || {
+    give_future(kind, || {
         let (owner, object, context) = arguments(subject, context)?;
         owner.call(|_| make(&owner, object, context.as_ref()))
-    };
-    let failed = |error| FutureHandle::failed(kind, after_panic(error));
-    guard::infallible(ptr::null_mut(), || Counted::<etcd_future>::new(started().unwrap_or_else(failed)).give())
-}
-
-/// Makes the outcome of a panic unknown. The call may have started by then, and the release of a lock starts as soon as
-/// it is prepared.
-fn after_panic(error: Error) -> Error {
-    if error.status() == Status::Panic { error.with_outcome(Outcome::MaybeApplied) } else { error }
+    })
 }
 
 unsafe fn arguments<H: Subject>(
     subject: *mut H,
     context: *const etcd_context,
-) -> Result<(Arc<ClientHandle>, H::Object, Option<Context>)> {
+) -> Result<(Client, H::Object, Option<Context>)> {
     let (owner, object) = H::share(guard::required(H::ARGUMENT, subject.cast_const())?);
     let context = guard::optional("context", context)?.cloned();
     Ok((owner, object, context))

@@ -5,9 +5,7 @@ use std::sync::atomic::AtomicPtr;
 use std::sync::{Arc, OnceLock};
 
 use super::error::{ErrorText, etcd_error};
-use crate::cluster::trace::Trace;
-use crate::common::error::Error;
-use crate::common::status::Status;
+use crate::api::raw::{Error, Status, Trace};
 use crate::ffi::handle::{Handle, Object};
 use crate::ffi::{handle, strings};
 

@@ -5,13 +5,10 @@ use std::ffi::c_void;
 use super::error::{ErrorText, etcd_error};
 use super::queue::{UserData, etcd_drop_fn, etcd_queue};
 use super::{guard, queue};
+use crate::api::raw::{Context, Error, Status, callback, context_end};
 use crate::capi::status::etcd_status;
-use crate::common::error::Error;
-use crate::common::status::Status;
 use crate::ffi::handle;
 use crate::ffi::handle::{Handle, Object};
-use crate::rt::context::Context;
-use crate::rt::{callback, context_end};
 
 /// Cancels calls and sets their deadline, like Go's context. May be used from many threads at once. A freed context
 /// stays alive for the calls and child contexts that still use it. In a forked child process, calls with an inherited

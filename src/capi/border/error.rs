@@ -7,11 +7,9 @@ use once_cell::race::OnceBox;
 
 use super::key_value::{EntryView, etcd_kv};
 use super::{guard, key_value};
+use crate::api::Outcome;
+use crate::api::raw::{Error, Language, Status, is_transient};
 use crate::capi::status::{etcd_outcome, etcd_status};
-use crate::cluster::retry::is_transient;
-use crate::common::error::{Error, Outcome};
-use crate::common::language::Language;
-use crate::common::status::Status;
 use crate::ffi::handle;
 use crate::ffi::handle::{Handle, Object};
 use crate::ffi::strings::{c_string, large_c_string};

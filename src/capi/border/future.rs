@@ -1,29 +1,17 @@
 //! Futures: awaiting and cancelling asynchronous calls, and taking their results.
 
 use std::ffi::c_void;
-use std::sync::Arc;
 
 use super::call_view::CallView;
-use super::client_handle::{ClientHandle, Finished};
 use super::error::etcd_error;
 use super::queue::{UserData, etcd_drop_fn, etcd_queue};
 use super::{guard, queue};
+use crate::api::raw::callback::target::CallbackTarget;
+use crate::api::raw::callback::task::Executor;
+use crate::api::raw::{Error, Finished, FutureHandle, Kind, Result, Value, callback};
 use crate::capi::status::etcd_status;
-use crate::client::call::PendingCall;
-use crate::cluster::trace::{AfterCall, Trace};
-use crate::common::error::{Error, Result};
-use crate::common::mutex::Mutex;
-use crate::common::status::Status;
+use crate::ffi::handle;
 use crate::ffi::handle::{Counted, Handle, Object};
-use crate::ffi::{handle, process};
-use crate::rt::callback;
-use crate::rt::callback::queue::PollTimeout;
-use crate::rt::callback::target::CallbackTarget;
-use crate::rt::callback::task::Executor;
-use crate::rt::callback::thread::CallbackThread;
-use crate::rt::completion::{AlreadyRegistered, Taken};
-use crate::rt::context::Context;
-use crate::types::value::{Kind, Value};
 
 /// An asynchronous call and its result. Keeps its client alive. May be used from many threads at once.
 pub struct etcd_future {
@@ -66,160 +54,37 @@ fn take_function(kind: Kind) -> &'static str {
     }
 }
 
-pub struct FutureHandle {
-    kind: Kind,
-    call: PendingCall,
-    /// The second half of the hook, until it has run.
-    after: Option<Mutex<Option<AfterCall>>>,
-    lazy: Option<Box<Lazy>>,
-    /// None if the call failed to start.
-    owner: Option<Arc<ClientHandle>>,
-    callbacks: Arc<CallbackThread>,
-    process: u32,
-}
-
-/// Starts the call of a lazy future.
-type Start = Box<dyn FnOnce(&ClientHandle, &PendingCall) -> Result<()> + Send>;
-
-struct Lazy {
-    /// None once the call has started.
-    start: Mutex<Option<Start>>,
-    view: Box<Object<CallView>>,
+/// An asynchronous call, and what C reads of it if it is lazy.
+pub struct FutureView {
+    running: FutureHandle,
+    view: Option<Box<Object<CallView>>>,
 }
 
 impl Handle for etcd_future {
-    type Value = FutureHandle;
+    type Value = FutureView;
     type Storage = handle::RefCounted;
     const TAG: u64 = 0x6566_7574_7572_6531;
 }
 
-impl FutureHandle {
-    pub(crate) fn new(
-        kind: Kind,
-        call: PendingCall,
-        after: Option<AfterCall>,
-        owner: Arc<ClientHandle>,
-    ) -> FutureHandle {
-        let callbacks = owner.client.callbacks().clone();
-        let after = after.map(|after| Mutex::new(Some(after)));
-        FutureHandle { kind, call, after, lazy: None, owner: Some(owner), callbacks, process: process::id() }
-    }
-
-    /// Leaves the start of the call to the first use of the future.
-    pub(crate) fn lazy(mut self, trace: Arc<Trace>, start: Start) -> FutureHandle {
-        self.lazy = Some(Box::new(Lazy { start: Mutex::new(Some(start)), view: CallView::of(trace) }));
-        self
-    }
-
-    /// A completed future for a call that failed to start.
-    pub(crate) fn failed(kind: Kind, error: Error) -> FutureHandle {
-        let call = PendingCall::new(Context::new(None), false);
-        call.result.complete(Err(error));
-        FutureHandle {
-            kind,
-            call,
-            after: None,
-            lazy: None,
-            owner: None,
-            callbacks: CallbackThread::transient(),
-            process: process::id(),
-        }
-    }
-
-    fn is_inherited(&self) -> bool {
-        self.process != process::id()
-    }
-
-    fn reject_if_inherited(&self) -> Result<()> {
-        match self.is_inherited() {
-            true => Err(Error::new(Status::Forked, "the call was made before fork(), and goes on in the parent")),
-            false => Ok(()),
-        }
-    }
-
-    fn start_if_lazy(&self) {
-        let start = self.lazy.as_ref().and_then(|lazy| lazy.start.lock().take());
-        if let Some((start, owner)) = start.zip(self.owner.as_ref())
-            && let Err(error) = start(owner, &self.call)
-        {
-            self.call.result.complete(Err(error));
-        }
+impl FutureView {
+    pub(crate) fn new(running: FutureHandle) -> FutureView {
+        FutureView { view: running.lazy_trace().cloned().map(CallView::of), running }
     }
 
     /// The call of a lazy future, with its end if that has come.
     pub(crate) fn view(&self) -> Option<&Object<CallView>> {
-        let lazy = self.lazy.as_ref().filter(|_| !self.is_inherited())?;
-        if let Some(error) = self.call.result.peek(|result| result.as_ref().err().cloned()) {
+        let view = self.view.as_ref().filter(|_| !self.running.is_inherited())?;
+        if let Some(error) = self.running.peek_error() {
             self.end_view(error.as_ref());
         }
-        Some(&lazy.view)
+        Some(view)
     }
 
     fn end_view(&self, error: Option<&Error>) {
-        if let Some((lazy, owner)) = self.lazy.as_ref().zip(self.owner.as_ref()) {
-            lazy.view.value().finish(error.map(|error| owner.redact(error.clone())));
+        if let Some(view) = &self.view {
+            view.value().finish(error.map(|error| self.running.redact(error.clone())));
         }
     }
-
-    fn wait(&self, poll_timeout: PollTimeout) -> Result<()> {
-        self.reject_if_inherited()?;
-        self.start_if_lazy();
-        let is_ready = match poll_timeout {
-            _ if self.call.result.is_ready() => true,
-            PollTimeout::Zero => false,
-            PollTimeout::Until(_) | PollTimeout::Infinite => {
-                callback::check_may_block()?;
-                self.call.result.wait(if let PollTimeout::Until(until) = poll_timeout { Some(until) } else { None })
-            }
-        };
-        if is_ready { Ok(()) } else { Err(not_ready()) }
-    }
-
-    /// A failure to take the result says whether the write may have been applied, so that the application does not
-    /// repeat it by mistake.
-    fn take_value(&self, wanted: Option<Kind>) -> Result<Value> {
-        let with_outcome = |error: Error| error.with_outcome(self.call.outcome_if_lost());
-        self.reject_if_inherited().map_err(with_outcome)?;
-        if wanted.is_some_and(|wanted| wanted != self.kind) {
-            let why = format!("take the result of this call with {}", take_function(self.kind));
-            return Err(with_outcome(Error::invalid_argument("future", why)));
-        }
-        match self.call.result.take() {
-            Taken::Result(result) => {
-                self.end_view(result.as_ref().err());
-                self.end_hook(result.as_ref().err());
-                result
-            }
-            Taken::NotReady => Err(with_outcome(not_ready())),
-            Taken::Already => Err(with_outcome(Error::new(Status::AlreadyTaken, "the result was already taken"))),
-        }
-    }
-
-    fn end_hook(&self, error: Option<&Error>) {
-        let after = self.after.as_ref().and_then(|after| after.lock().take());
-        if let Some((after, owner)) = after.zip(self.owner.as_ref()) {
-            after(error.map(|error| owner.redact(error.clone())));
-        }
-    }
-}
-
-/// A call whose result nobody takes also runs, and its hook hears the end.
-impl Drop for FutureHandle {
-    fn drop(&mut self) {
-        if self.lazy.is_some() && !self.is_inherited() {
-            self.start_if_lazy();
-        }
-        if self.after.is_some()
-            && let Err(untaken) = self.take_value(None)
-            && !self.is_inherited()
-        {
-            self.end_hook(Some(&untaken));
-        }
-    }
-}
-
-fn not_ready() -> Error {
-    Error::new(Status::NotReady, "the call goes on")
 }
 
 /// Takes the result of a future, which must be of the kind `wanted` if that is given. `put` hands it to C.
@@ -231,15 +96,12 @@ pub(crate) unsafe fn take(
 ) -> etcd_status {
     guard::fallible(error, || {
         let future = guard::required("future", future.cast_const())?;
-        // Without a usable client, the result is always an error.
-        let Some(owner) = future.owner.as_ref().filter(|_| !future.is_inherited()) else {
-            return future.take_value(wanted).map(drop);
-        };
-        let finished = Finished { owner, is_write: future.call.is_write };
-        owner.poison_on_panic(|| {
-            let value = future.take_value(wanted)?;
-            finished.catch(|| put(value, finished))
-        })
+        let running = &future.running;
+        if wanted.is_some_and(|wanted| wanted != running.kind()) && !running.is_inherited() {
+            let why = format!("take the result of this call with {}", take_function(running.kind()));
+            return Err(running.without_result(Error::invalid_argument("future", why)));
+        }
+        running.take(|error| future.end_view(error), put)
     })
 }
 
@@ -256,7 +118,7 @@ pub unsafe extern "C" fn etcd_future_wait(future: *mut etcd_future, timeout_ms: 
     guard::status(|| {
         // The extra reference makes a concurrent free harmless.
         let future = shared(future)?;
-        future.wait(queue::poll_timeout(timeout_ms))
+        future.running.wait(queue::poll_timeout(timeout_ms))
     })
 }
 
@@ -265,7 +127,7 @@ pub unsafe extern "C" fn etcd_future_wait(future: *mut etcd_future, timeout_ms: 
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_is_ready(future: *const etcd_future) -> bool {
     let future = handle::borrow(future);
-    guard::infallible(false, || future.is_some_and(|future| !future.is_inherited() && future.call.result.is_ready()))
+    guard::infallible(false, || future.is_some_and(|future| future.running.is_ready()))
 }
 
 /// Cancels the call if it is still running. It completes with ETCD_ERR_CANCELED shortly, but may still be running when
@@ -277,7 +139,8 @@ pub unsafe extern "C" fn etcd_future_cancel(future: *mut etcd_future) {
     let future = handle::borrow(future.cast_const());
     guard::infallible((), || {
         // A reference of our own, as in etcd_context_cancel: whoever waits for the future may free it at once.
-        let context = future.filter(|future| !future.is_inherited()).map(|future| future.call.context.clone());
+        let context =
+            future.filter(|future| !future.running.is_inherited()).map(|future| future.running.context().clone());
         context.iter().for_each(|context| context.cancel());
     });
 }
@@ -305,21 +168,19 @@ pub unsafe extern "C" fn etcd_future_on_ready(
     let user_data = UserData::new(user_data, drop);
     guard::status(|| {
         let (future, queue) = (shared(future)?, queue::optional(queue));
-        future.reject_if_inherited()?;
+        future.running.reject_if_inherited()?;
         let function = r#fn.ok_or_else(|| Error::invalid_argument("fn", "is NULL"))?;
-        let place = CallbackTarget::new(queue?, future.callbacks.clone());
+        let place = CallbackTarget::new(queue?, future.running.callbacks().clone());
         let reserved = place.reserve()?;
         let argument = future.clone();
         let job = Box::new(move || {
             // SAFETY: the application registered the function with this user data, and the job keeps the future alive.
             callback::call(|| unsafe { function(user_data.pointer(), argument.handle()) });
         });
-        let registered = future.call.result.on_ready(Box::new(move || {
+        future.running.on_ready(Box::new(move || {
             place.push(job);
             std::mem::drop(reserved);
-        }));
-        future.start_if_lazy();
-        registered.map_err(|AlreadyRegistered| Error::new(Status::Busy, "the future has a callback"))
+        }))
     })
 }
 
@@ -351,7 +212,7 @@ pub unsafe extern "C" fn etcd_future_take(future: *mut etcd_future, error: *mut 
 pub unsafe extern "C" fn etcd_future_free(future: *mut etcd_future) {
     guard::infallible((), || {
         if let Some(future) = handle::take_counted(future)
-            && future.is_inherited()
+            && future.running.is_inherited()
         {
             std::mem::forget(future);
         }

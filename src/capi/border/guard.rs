@@ -2,9 +2,8 @@
 
 use super::error;
 use super::error::etcd_error;
+use crate::api::raw::{Error, Result, Status};
 use crate::capi::status::etcd_status;
-use crate::common::error::{Error, Result};
-use crate::common::status::Status;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, panics};
 

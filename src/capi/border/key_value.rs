@@ -3,7 +3,7 @@
 use std::ffi::c_char;
 use std::ptr;
 
-use crate::common::key_value::{Entry, Span};
+use crate::api::raw::{Entry, Span};
 use crate::ffi::handle::{Handle, Object};
 use crate::ffi::{handle, out};
 

@@ -1,7 +1,6 @@
 //! What every exported function needs: checks of handles, the way of a call, and the objects that all sections share.
 //!
-//! Main types: `Subject` (a handle on which calls are made), `ClientHandle` (a client, guarded against forks and
-//! panics) and `FutureHandle` (an asynchronous call).
+//! Main types: `Owner` (a handle on which calls are made) and `FutureView` (an asynchronous call).
 //!
 //! Start reading at `call.rs`. `guard.rs` checks pointers and catches panics, and `builder.rs` remembers a failed
 //! setter. `key_value.rs` is here because an error can carry one.
@@ -9,7 +8,6 @@
 pub(crate) mod builder;
 pub(crate) mod call;
 pub mod call_view;
-pub(crate) mod client_handle;
 pub mod context;
 pub mod error;
 pub mod future;

@@ -6,13 +6,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::guard;
-use crate::common::error::{Error, Result};
-use crate::common::status::Status;
+use crate::api::raw::callback::queue::PollTimeout;
+use crate::api::raw::callback::target::HostQueue;
+use crate::api::raw::{Error, Result, Status, callback, clock};
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, process};
-use crate::rt::callback::queue::PollTimeout;
-use crate::rt::callback::target::HostQueue;
-use crate::rt::{callback, clock};
 
 /// A queue of callbacks that the application runs on its own thread with etcd_queue_poll. While the queue exists, no
 /// library thread calls these callbacks or their `drop` functions. A queue is not tied to a client: use one per
@@ -203,7 +201,7 @@ impl Drop for UserData {
     fn drop(&mut self) {
         if let Some(drop) = self.drop.take() {
             // SAFETY: the application registered the function with this pointer, and it is called once.
-            crate::rt::callback::inside(|| unsafe { drop(self.pointer) });
+            callback::inside(|| unsafe { drop(self.pointer) });
         }
     }
 }

@@ -4,9 +4,8 @@ use std::ffi::{CString, c_char};
 use std::ptr;
 
 use super::guard;
+use crate::api::raw::{Result, memory};
 use crate::capi::status::etcd_status;
-use crate::common::error::Result;
-use crate::common::memory;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, strings};
 

@@ -18,24 +18,22 @@ pub mod tls;
 
 use std::ffi::c_char;
 use std::ptr;
-use std::sync::Arc;
 
 use self::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3, etcd_config, etcd_protocol};
-use super::border::call::Subject;
-use super::border::client_handle::ClientHandle;
+use super::border::call::{Owner, Subject};
 use super::border::context::etcd_context;
 use super::border::error::etcd_error;
 use super::border::future::etcd_future;
 use super::border::strings::etcd_strings;
 use super::border::{call, guard, strings as string_list};
 use super::status::etcd_status;
-use crate::client::Client;
+use crate::api::Client;
 use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
 use crate::cluster::config::{Config, Protocol, timeout_from_ms};
 use crate::common::error::Result;
 use crate::ffi::handle::Handle;
-use crate::ffi::{handle, out, process, strings};
+use crate::ffi::{handle, out, strings};
 use crate::types::lease::to_ms;
 
 /// A client for one etcd cluster. May be used from many threads at once. Calls in flight keep it alive.
@@ -44,16 +42,28 @@ pub struct etcd_client {
 }
 
 impl Handle for etcd_client {
-    type Value = Arc<ClientHandle>;
+    type Value = Client;
     type Storage = handle::Boxed;
     const TAG: u64 = 0x6563_6c69_656e_7431;
 }
 
+impl Owner for etcd_client {
+    const NAME: &str = "client";
+
+    fn client(client: &Client) -> &Client {
+        client
+    }
+
+    fn lend<'a>(_: &'a Client, client: &'a Client) -> &'a Client {
+        client
+    }
+}
+
 impl Subject for etcd_client {
     const ARGUMENT: &str = "client";
-    type Object = Arc<ClientHandle>;
+    type Object = Client;
 
-    fn share(owner: &Arc<ClientHandle>) -> (Arc<ClientHandle>, Arc<ClientHandle>) {
+    fn share(owner: &Client) -> (Client, Client) {
         (owner.clone(), owner.clone())
     }
 }
@@ -85,8 +95,7 @@ pub unsafe extern "C" fn etcd_client_new(
 }
 
 unsafe fn put_client(output: *mut *mut etcd_client, config: Config) -> Result<()> {
-    let created = ClientHandle { client: Arc::new(Client::new(config)?), process: process::id() };
-    out::put(output, handle::give(Arc::new(created)));
+    out::put(output, handle::give(Client::from_raw(config)?));
     Ok(())
 }
 
@@ -94,13 +103,7 @@ unsafe fn put_client(output: *mut *mut etcd_client, config: Config) -> Result<()
 /// from any thread. In a forked child, an inherited client is left untouched and its memory is not released.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_free(client: *mut etcd_client) {
-    guard::infallible((), || {
-        if let Some(client) = handle::take(client)
-            && client.is_inherited()
-        {
-            std::mem::forget(client);
-        }
-    });
+    guard::free(client)
 }
 
 /// Shuts a client down. Calls in progress return ETCD_ERR_CLOSED within 20 ms, and new calls fail with the same status.
@@ -124,7 +127,7 @@ pub unsafe extern "C" fn etcd_client_close(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     let close = || {
-        let client = Arc::clone(guard::required("client", client.cast_const())?);
+        let client = guard::required("client", client.cast_const())?.clone();
         client.call_even_if_poisoned(|client| client.close(timeout_from_ms("timeout_ms", timeout_ms)?))
     };
     guard::fallible(error, close)
@@ -145,7 +148,7 @@ pub unsafe extern "C" fn etcd_client_endpoints(
     out::put(endpoints, ptr::null_mut());
     call::with(client, ptr::null(), error, |owner, _| {
         guard::present("endpoints", endpoints)?;
-        string_list::put(endpoints, &owner.client.endpoints())
+        string_list::put(endpoints, &owner.core().endpoints())
     })
 }
 
@@ -166,7 +169,7 @@ pub unsafe extern "C" fn etcd_client_set_endpoints(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     call::with(client, ptr::null(), error, |owner, _| {
-        owner.client.set_endpoints(string_list::texts("endpoints", endpoints)?.into_iter())
+        owner.core().set_endpoints(string_list::texts("endpoints", endpoints)?.into_iter())
     })
 }
 
@@ -188,7 +191,7 @@ pub unsafe extern "C" fn etcd_client_set_credentials(
     call::with(client, ptr::null(), error, |owner, _| {
         let username = strings::optional_text("username", username)?.unwrap_or_default();
         let password = strings::optional_text("password", password)?.unwrap_or_default();
-        owner.client.set_credentials(username, password)
+        owner.core().set_credentials(username, password)
     })
 }
 
@@ -206,7 +209,7 @@ pub unsafe extern "C" fn etcd_client_set_token(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     call::with(client, ptr::null(), error, |owner, _| {
-        owner.client.set_token(strings::optional_text("token", token)?.unwrap_or_default())
+        owner.core().set_token(strings::optional_text("token", token)?.unwrap_or_default())
     })
 }
 
@@ -226,7 +229,7 @@ pub unsafe extern "C" fn etcd_client_set_header(
 ) -> etcd_status {
     call::with(client, ptr::null(), error, |owner, _| {
         let value = strings::optional_text("value", value)?.filter(|value| !value.is_empty());
-        owner.client.set_header(strings::text("name", name)?, value)
+        owner.core().set_header(strings::text("name", name)?, value)
     })
 }
 
@@ -234,7 +237,7 @@ pub unsafe extern "C" fn etcd_client_set_header(
 /// none, and if client is NULL. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_request_timeout_ms(client: *const etcd_client) -> i64 {
-    handle::borrow(client).and_then(|owner| owner.client.cluster.config.request_timeout).map_or(0, to_ms)
+    handle::borrow(client).and_then(|owner| owner.core().cluster.config.request_timeout).map_or(0, to_ms)
 }
 
 /// Returns the API that the client uses: ETCD_PROTOCOL_V2 or ETCD_PROTOCOL_V3. Returns ETCD_PROTOCOL_AUTO until a call
@@ -243,7 +246,7 @@ pub unsafe extern "C" fn etcd_client_request_timeout_ms(client: *const etcd_clie
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_protocol(client: *const etcd_client) -> etcd_protocol {
     let Some(owner) = handle::borrow(client) else { return ETCD_PROTOCOL_AUTO };
-    match owner.client.protocol() {
+    match owner.core().protocol() {
         Protocol::Auto => ETCD_PROTOCOL_AUTO,
         Protocol::V2 => ETCD_PROTOCOL_V2,
         Protocol::V3 => ETCD_PROTOCOL_V3,
@@ -305,7 +308,7 @@ pub unsafe extern "C" fn etcd_client_auto_sync(
     interval_ms: i64,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::with(client, context, error, |owner, context| owner.client.auto_sync(context, interval_ms))
+    call::with(client, context, error, |owner, context| owner.core().auto_sync(context, interval_ms))
 }
 
 /// Syncs immediately and then every `interval_ms` milliseconds on the background thread, until
@@ -322,7 +325,7 @@ pub unsafe extern "C" fn etcd_client_start_auto_sync(
     interval_ms: i64,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::with(client, ptr::null(), error, |owner, _| owner.client.start_auto_sync(interval_ms))
+    call::with(client, ptr::null(), error, |owner, _| owner.core().start_auto_sync(interval_ms))
 }
 
 /// Stops the background auto-sync, if one is running. A sync in progress is abandoned, and none starts after this call
@@ -333,7 +336,7 @@ pub unsafe extern "C" fn etcd_client_start_auto_sync(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_stop_auto_sync(client: *mut etcd_client) -> etcd_status {
     call::with(client, ptr::null(), ptr::null_mut(), |owner, _| {
-        owner.client.stop_auto_sync();
+        owner.core().stop_auto_sync();
         Ok(())
     })
 }

@@ -262,7 +262,7 @@ pub unsafe extern "C" fn etcd_client_metrics(
     out::put(len, 0);
     call::with(client, ptr::null(), error, |owner, _| {
         let page =
-            owner.client.metrics().to_text(strings::optional_text("prefix", prefix)?.unwrap_or("etcd_client"))?;
+            owner.core().metrics().to_text(strings::optional_text("prefix", prefix)?.unwrap_or("etcd_client"))?;
         out::put(len, page.len());
         if !text.is_null() {
             out::put(text, strings::give(strings::c_string(&page)));
@@ -300,13 +300,13 @@ pub unsafe extern "C" fn etcd_client_on_reachability(
     let user_data = UserData::new(user_data, drop);
     call::with(client, context, error, |owner, context| {
         let function = r#fn.ok_or_else(|| Error::invalid_argument("fn", "is NULL"))?;
-        let target = CallbackTarget::new(queue::optional(queue)?, owner.client.callbacks().clone());
+        let target = CallbackTarget::new(queue::optional(queue)?, owner.core().callbacks().clone());
         let on_change = Box::new(move |failure: Option<Error>| {
             let failure = failure.map(|error| Object::borrowed::<etcd_error>(ErrorText::new(error)));
             let reason = failure.as_ref().map_or(ptr::null(), handle::inside::<etcd_error>);
             // SAFETY: the application registered the function with this user data, and the reason outlives the call.
             callback::call(|| unsafe { function(user_data.pointer(), reason.is_null(), reason) });
         });
-        owner.client.monitor_reachability(context, interval_ms, target, on_change)
+        owner.core().monitor_reachability(context, interval_ms, target, on_change)
     })
 }

@@ -14,13 +14,13 @@ use std::ptr;
 
 use self::options::{etcd_create_in_order_options, etcd_delete_options, etcd_get_options, etcd_set_options};
 use self::response::etcd_response;
-use super::border::client_handle::Finished;
 use super::border::context::etcd_context;
 use super::border::error::etcd_error;
 use super::border::future::etcd_future;
 use super::border::{call, future, guard};
 use super::client::etcd_client;
 use super::status::etcd_status;
+use crate::api::raw::Finished;
 use crate::client::Client;
 use crate::client::call::Call;
 use crate::client::keys::KeysResult;
@@ -41,7 +41,7 @@ unsafe fn run(
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
     let put = |result: KeysResult, finished: Finished<'_>| response::put(response, result.into_response()?, finished);
-    call::run(operation, client, context, error, |owner| prepare(&owner.client), put)
+    call::run(operation, client, context, error, |owner| prepare(owner.core()), put)
 }
 
 unsafe fn get(client: &Client, key: *const c_char, options: *const etcd_get_options) -> Result<Call<KeysResult>> {
@@ -98,7 +98,7 @@ pub unsafe extern "C" fn etcd_keys_get_async(
     key: *const c_char,
     options: *const etcd_get_options,
 ) -> *mut etcd_future {
-    call::start(c"keys_get", client, context, |owner| get(&owner.client, key, options))
+    call::start(c"keys_get", client, context, |owner| get(owner.core(), key, options))
 }
 
 unsafe fn set_with(
@@ -172,7 +172,7 @@ pub unsafe extern "C" fn etcd_keys_set_async(
     value_len: usize,
     options: *const etcd_set_options,
 ) -> *mut etcd_future {
-    call::start(c"keys_set", client, context, |owner| set(&owner.client, key, value, value_len, options))
+    call::start(c"keys_set", client, context, |owner| set(owner.core(), key, value, value_len, options))
 }
 
 unsafe fn create(
@@ -211,7 +211,7 @@ pub unsafe extern "C" fn etcd_keys_create_async(
     value: *const c_char,
     value_len: usize,
 ) -> *mut etcd_future {
-    call::start(c"keys_create", client, context, |owner| create(&owner.client, key, value, value_len))
+    call::start(c"keys_create", client, context, |owner| create(owner.core(), key, value, value_len))
 }
 
 unsafe fn update(
@@ -251,7 +251,7 @@ pub unsafe extern "C" fn etcd_keys_update_async(
     value: *const c_char,
     value_len: usize,
 ) -> *mut etcd_future {
-    call::start(c"keys_update", client, context, |owner| update(&owner.client, key, value, value_len))
+    call::start(c"keys_update", client, context, |owner| update(owner.core(), key, value, value_len))
 }
 
 unsafe fn create_in_order(
@@ -300,7 +300,7 @@ pub unsafe extern "C" fn etcd_keys_create_in_order_async(
     options: *const etcd_create_in_order_options,
 ) -> *mut etcd_future {
     call::start(c"keys_create_in_order", client, context, |owner| {
-        create_in_order(&owner.client, dir, value, value_len, options)
+        create_in_order(owner.core(), dir, value, value_len, options)
     })
 }
 
@@ -338,7 +338,7 @@ pub unsafe extern "C" fn etcd_keys_delete_async(
     key: *const c_char,
     options: *const etcd_delete_options,
 ) -> *mut etcd_future {
-    call::start(c"keys_delete", client, context, |owner| delete(&owner.client, key, options))
+    call::start(c"keys_delete", client, context, |owner| delete(owner.core(), key, options))
 }
 
 /// Takes the result of an asynchronous keys call or of etcd_watcher_next_async. `response` may be NULL; otherwise the

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use once_cell::race::OnceBox;
 
-use crate::capi::border::client_handle::Finished;
+use crate::api::raw::Finished;
 use crate::capi::border::guard;
 use crate::common::error::Result;
 use crate::common::faults::Site;

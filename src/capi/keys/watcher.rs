@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::response::{ResponseObject, etcd_response, put_event};
+use crate::api::Client;
 use crate::capi::border::call::Subject;
-use crate::capi::border::client_handle::ClientHandle;
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::{ErrorText, etcd_error};
 use crate::capi::border::future::etcd_future;
@@ -40,7 +40,7 @@ pub struct etcd_watcher_options {
 
 /// A watcher and its client, which checks for forks and panics.
 pub struct WatcherHandle {
-    pub(crate) client: Arc<ClientHandle>,
+    pub(crate) client: Client,
     pub(crate) watcher: Arc<KeysWatcher>,
 }
 
@@ -54,7 +54,7 @@ impl Subject for etcd_watcher {
     const ARGUMENT: &str = "watcher";
     type Object = Arc<KeysWatcher>;
 
-    fn share(handle: &Arc<WatcherHandle>) -> (Arc<ClientHandle>, Arc<KeysWatcher>) {
+    fn share(handle: &Arc<WatcherHandle>) -> (Client, Arc<KeysWatcher>) {
         (handle.client.clone(), handle.watcher.clone())
     }
 }
@@ -213,7 +213,7 @@ pub unsafe extern "C" fn etcd_watcher_new(
     out::put(watcher, ptr::null_mut());
     let make = || {
         guard::present("watcher", watcher)?;
-        let client = Arc::clone(guard::required("client", client.cast_const())?);
+        let client = guard::required("client", client.cast_const())?.clone();
         let key = strings::text("key", key)?;
         let options = guard::optional("options", options)?.cloned().unwrap_or_default();
         client.call(|core| {

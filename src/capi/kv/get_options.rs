@@ -4,14 +4,12 @@ use std::ffi::{c_char, c_int};
 
 use super::arguments;
 use super::arguments::etcd_kv_field;
+use crate::api::kv::GetOptions;
 use crate::capi::border::builder::Builder;
 use crate::capi::border::{builder, guard};
 use crate::capi::status::etcd_status;
-use crate::common::error::Result;
-use crate::common::memory;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, strings};
-use crate::types::kv::options::{GetOptions, Revisions, Sort, non_negative};
 
 /// Options for etcd_kv_get and etcd_kv_txn_get. Setters copy their arguments. Many threads may share the options while
 /// none modifies them.
@@ -48,7 +46,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_free(options: *mut etcd_kv_get_opti
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_get_options_set_prefix(options: *mut etcd_kv_get_options, on: c_int) -> etcd_status {
-    builder::set(options, |options| options.range.prefix = on != 0)
+    builder::set(options, |options| options.raw.range.prefix = on != 0)
 }
 
 /// If `on` is nonzero, reads the key and all greater keys, in byte order. An empty key then means all keys.
@@ -56,7 +54,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_prefix(options: *mut etcd_kv_ge
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_get_options_set_from_key(options: *mut etcd_kv_get_options, on: c_int) -> etcd_status {
-    builder::set(options, |options| options.range.from_key = on != 0)
+    builder::set(options, |options| options.raw.range.from_key = on != 0)
 }
 
 /// Reads the keys from the key up to but excluding `range_end`, in byte order. NULL with length 0, the default, means
@@ -72,7 +70,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_range_end(
     range_end_len: usize,
 ) -> etcd_status {
     builder::change(options, "«etcd_kv_get_options_set_range_end»", |options| {
-        options.range.set_end(arguments::range_end(range_end, range_end_len)?)
+        options.set_range_end(arguments::range_end(range_end, range_end_len)?)
     })
 }
 
@@ -89,8 +87,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_after_key(
     key_len: usize,
 ) -> etcd_status {
     builder::change(options, "«etcd_kv_get_options_set_after_key»", |options| {
-        options.after_key = memory::copy_bytes(strings::bytes("key", key, key_len)?, "a key")?;
-        Ok(())
+        options.set_after_key(strings::bytes("key", key, key_len)?)
     })
 }
 
@@ -99,10 +96,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_after_key(
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or limit is negative.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_get_options_set_limit(options: *mut etcd_kv_get_options, limit: i64) -> etcd_status {
-    builder::change(options, "«etcd_kv_get_options_set_limit»", |options| {
-        options.query.limit = non_negative("limit", limit)?;
-        Ok(())
-    })
+    builder::change(options, "«etcd_kv_get_options_set_limit»", |options| options.set_limit(limit))
 }
 
 /// Reads the store as it was at `revision`. 0, the default, means the newest revision.
@@ -113,10 +107,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_revision(
     options: *mut etcd_kv_get_options,
     revision: i64,
 ) -> etcd_status {
-    builder::change(options, "«etcd_kv_get_options_set_revision»", |options| {
-        options.query.revision = non_negative("revision", revision)?;
-        Ok(())
-    })
+    builder::change(options, "«etcd_kv_get_options_set_revision»", |options| options.set_revision(revision))
 }
 
 /// Sorts the keys by `field` before the limit applies, in descending order if `descending` is nonzero. By default, keys
@@ -130,7 +121,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_sort(
     descending: c_int,
 ) -> etcd_status {
     builder::change(options, "«etcd_kv_get_options_set_sort»", |options| {
-        options.query.sort = Some(Sort { field: arguments::sort_field(field)?, descending: descending != 0 });
+        options.set_sort(arguments::sort_field(field)?, descending != 0);
         Ok(())
     })
 }
@@ -144,7 +135,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_serializable(
     options: *mut etcd_kv_get_options,
     on: c_int,
 ) -> etcd_status {
-    builder::set(options, |options| options.query.serializable = on != 0)
+    builder::set(options, |options| options.raw.query.serializable = on != 0)
 }
 
 /// If `on` is nonzero, returns the keys with empty values. etcd 3.7 then also reports their leases as 0.
@@ -155,7 +146,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_keys_only(
     options: *mut etcd_kv_get_options,
     on: c_int,
 ) -> etcd_status {
-    builder::set(options, |options| options.query.keys_only = on != 0)
+    builder::set(options, |options| options.raw.query.keys_only = on != 0)
 }
 
 /// If `on` is nonzero, returns no keys, only their number: see etcd_kv_response_count.
@@ -166,7 +157,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_count_only(
     options: *mut etcd_kv_get_options,
     on: c_int,
 ) -> etcd_status {
-    builder::set(options, |options| options.query.count_only = on != 0)
+    builder::set(options, |options| options.raw.query.count_only = on != 0)
 }
 
 /// Returns only keys whose mod revision is from `min` to `max`, both included. 0 leaves a side open. The count ignores
@@ -179,10 +170,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_mod_revisions(
     min: i64,
     max: i64,
 ) -> etcd_status {
-    builder::change(options, "«etcd_kv_get_options_set_mod_revisions»", |options| {
-        options.query.mod_revisions = revisions(min, max)?;
-        Ok(())
-    })
+    builder::change(options, "«etcd_kv_get_options_set_mod_revisions»", |options| options.set_mod_revisions(min, max))
 }
 
 /// Returns only keys whose create revision is from `min` to `max`, both included. 0 leaves a side open. The count
@@ -196,11 +184,6 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_create_revisions(
     max: i64,
 ) -> etcd_status {
     builder::change(options, "«etcd_kv_get_options_set_create_revisions»", |options| {
-        options.query.create_revisions = revisions(min, max)?;
-        Ok(())
+        options.set_create_revisions(min, max)
     })
-}
-
-fn revisions(min: i64, max: i64) -> Result<Revisions> {
-    Ok(Revisions { min: non_negative("min", min)?, max: non_negative("max", max)? })
 }

@@ -1,24 +1,22 @@
 //! The calls that read or write a list of keys.
 
 use std::ffi::c_char;
-use std::ptr;
 
 use super::get_options::etcd_kv_get_options;
-use super::response;
 use super::response::etcd_kv_response;
+use super::run;
 use super::write_options::etcd_kv_put_options;
+use crate::api::kv::raw::KeyList;
+use crate::api::kv::{GetManyResponse, Header};
+use crate::api::raw::{Error, Result};
+use crate::api::{Call, Client};
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
 use crate::capi::border::{builder, call};
 use crate::capi::client::etcd_client;
 use crate::capi::status::etcd_status;
-use crate::client::call::Call;
-use crate::client::kv;
-use crate::common::error::{Error, Result};
-use crate::ffi::{out, strings};
-use crate::types::kv::many::{KeyList, ManyGets, ManyPuts};
-use crate::types::kv::response::KvResponse;
+use crate::ffi::strings;
 
 /// Far more than etcd holds. A larger count is a caller's mistake, and is rejected before any element is read.
 const MAX_COUNT: usize = 1 << 26;
@@ -43,22 +41,26 @@ unsafe fn list(argument: &str, elements: *const *const c_char, lens: *const usiz
 }
 
 unsafe fn gets(
+    client: &Client,
     keys: *const *const c_char,
     key_lens: *const usize,
     count: usize,
     options: *const etcd_kv_get_options,
-) -> Result<Call<Box<KvResponse>>> {
-    ManyGets::new(list("keys", keys, key_lens, count)?, builder::optional("options", options)?).map(kv::get_many)
+) -> Result<Call<GetManyResponse>> {
+    let keys = list("keys", keys, key_lens, count)?;
+    builder::with_options(options, |options| client.kv().get_list(Ok(keys), options))
 }
 
 unsafe fn puts(
+    client: &Client,
     (keys, key_lens): (*const *const c_char, *const usize),
     (values, value_lens): (*const *const c_char, *const usize),
     count: usize,
     options: *const etcd_kv_put_options,
-) -> Result<Call<Box<KvResponse>>> {
-    let (keys, values) = (list("keys", keys, key_lens, count)?, list("values", values, value_lens, count)?);
-    ManyPuts::new(keys, values, builder::optional("options", options)?).map(kv::put_many)
+) -> Result<Call<Header>> {
+    let keys = list("keys", keys, key_lens, count)?;
+    let values = list("values", values, value_lens, count)?;
+    builder::with_options(options, |options| client.kv().put_lists(Ok((keys, values)), options))
 }
 
 /// Reads `count` keys at one revision, with up to 128 of them in each request. `key_lens` has the length of each key, or is
@@ -88,9 +90,7 @@ pub unsafe extern "C" fn etcd_kv_get_many(
     response: *mut *mut etcd_kv_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    out::put(response, ptr::null_mut());
-    let prepare = |_| gets(keys, key_lens, count, options);
-    call::run(c"kv_get_many", client, context, error, prepare, |found, _| response::put(response, *found, false))
+    run(client, context, response, error, |client| gets(client, keys, key_lens, count, options))
 }
 
 /// Starts etcd_kv_get_many asynchronously; see etcd_kv_get_async.
@@ -103,7 +103,7 @@ pub unsafe extern "C" fn etcd_kv_get_many_async(
     count: usize,
     options: *const etcd_kv_get_options,
 ) -> *mut etcd_future {
-    call::start(c"kv_get_many", client, context, |_| gets(keys, key_lens, count, options))
+    call::future(client, context, |client| gets(client, keys, key_lens, count, options))
 }
 
 /// Sets `count` keys in their order, with up to 128 of them in each request. The keys of one request get one revision, and
@@ -132,9 +132,7 @@ pub unsafe extern "C" fn etcd_kv_put_many(
     response: *mut *mut etcd_kv_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    out::put(response, ptr::null_mut());
-    let prepare = |_| puts((keys, key_lens), (values, value_lens), count, options);
-    call::run(c"kv_put_many", client, context, error, prepare, |last, _| response::put(response, *last, true))
+    run(client, context, response, error, |client| puts(client, (keys, key_lens), (values, value_lens), count, options))
 }
 
 /// Starts etcd_kv_put_many asynchronously; see etcd_kv_get_async.
@@ -149,5 +147,5 @@ pub unsafe extern "C" fn etcd_kv_put_many_async(
     count: usize,
     options: *const etcd_kv_put_options,
 ) -> *mut etcd_future {
-    call::start(c"kv_put_many", client, context, |_| puts((keys, key_lens), (values, value_lens), count, options))
+    call::future(client, context, |client| puts(client, (keys, key_lens), (values, value_lens), count, options))
 }

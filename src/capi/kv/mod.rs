@@ -16,47 +16,68 @@ pub mod txn;
 pub mod watcher;
 pub mod write_options;
 
-use std::ffi::{CStr, c_char, c_int};
+use std::ffi::{c_char, c_int};
 use std::ptr;
 
 use self::get_options::etcd_kv_get_options;
 use self::response::etcd_kv_response;
 use self::txn::etcd_kv_txn;
 use self::write_options::{etcd_kv_delete_options, etcd_kv_put_options};
-use super::border::client_handle::Finished;
 use super::border::context::etcd_context;
 use super::border::error::etcd_error;
 use super::border::future::etcd_future;
 use super::border::{builder, call, future};
 use super::client::etcd_client;
 use super::status::etcd_status;
-use crate::common::error::Result;
-use crate::ffi::out;
-use crate::types::kv::KvCall;
-use crate::types::kv::options::non_negative;
-use crate::types::kv::response::KvResponse;
-use crate::types::value::{Kind, Value};
+use crate::api::kv::raw::KvResponse;
+use crate::api::kv::{DeleteResponse, GetResponse, PutResponse};
+use crate::api::raw::{Finished, Kind, Result, Value};
+use crate::api::{Call, Client, Output};
+use crate::ffi::{out, strings};
 
-unsafe fn run<'a>(
-    operation: &'static CStr,
+unsafe fn run<T: Output<Raw = Box<KvResponse>>>(
     client: *mut etcd_client,
     context: *const etcd_context,
     response: *mut *mut etcd_kv_response,
     error: *mut *mut etcd_error,
-    arguments: impl FnOnce() -> Result<KvCall<'a>>,
+    prepare: impl FnOnce(&Client) -> Result<Call<T>>,
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
     let put = |result: Box<KvResponse>, finished: Finished<'_>| response::put(response, *result, finished.is_write);
-    call::run(operation, client, context, error, |owner| owner.client.kv_call(&arguments()?), put)
+    call::blocking(client, context, error, prepare, put)
 }
 
-unsafe fn start<'a>(
-    operation: &'static CStr,
-    client: *mut etcd_client,
-    context: *const etcd_context,
-    arguments: impl FnOnce() -> Result<KvCall<'a>>,
-) -> *mut etcd_future {
-    call::start(operation, client, context, |owner| owner.client.kv_call(&arguments()?))
+unsafe fn get(
+    client: &Client,
+    key: *const c_char,
+    key_len: usize,
+    options: *const etcd_kv_get_options,
+) -> Result<Call<GetResponse>> {
+    let key = strings::bytes("key", key, key_len)?;
+    builder::with_options(options, |options| client.kv().get_with(key, options))
+}
+
+unsafe fn put(
+    client: &Client,
+    key: *const c_char,
+    key_len: usize,
+    value: *const c_char,
+    value_len: usize,
+    options: *const etcd_kv_put_options,
+) -> Result<Call<PutResponse>> {
+    let key = strings::bytes("key", key, key_len)?;
+    let value = strings::bytes("value", value, value_len)?;
+    builder::with_options(options, |options| client.kv().put_with(key, value, options))
+}
+
+unsafe fn delete(
+    client: &Client,
+    key: *const c_char,
+    key_len: usize,
+    options: *const etcd_kv_delete_options,
+) -> Result<Call<DeleteResponse>> {
+    let key = strings::bytes("key", key, key_len)?;
+    builder::with_options(options, |options| client.kv().delete_with(key, options))
 }
 
 /// Reads a key, or with options a range of keys. A key may contain any byte. A missing key is not an error: the
@@ -86,7 +107,7 @@ pub unsafe extern "C" fn etcd_kv_get(
     response: *mut *mut etcd_kv_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    run(c"kv_get", client, context, response, error, || arguments::get(key, key_len, options).map(KvCall::Single))
+    run(client, context, response, error, |client| get(client, key, key_len, options))
 }
 
 /// Starts etcd_kv_get asynchronously and returns a future immediately. Take the result with
@@ -106,7 +127,7 @@ pub unsafe extern "C" fn etcd_kv_get_async(
     key_len: usize,
     options: *const etcd_kv_get_options,
 ) -> *mut etcd_future {
-    start(c"kv_get", client, context, || arguments::get(key, key_len, options).map(KvCall::Single))
+    call::future(client, context, |client| get(client, key, key_len, options))
 }
 
 /// Sets the value of a key. Both may contain any byte. Without etcd_kv_put_options_set_lease,
@@ -137,7 +158,7 @@ pub unsafe extern "C" fn etcd_kv_put(
     response: *mut *mut etcd_kv_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    run(c"kv_put", client, context, response, error, || arguments::put(key, key_len, value, value_len, options))
+    run(client, context, response, error, |client| put(client, key, key_len, value, value_len, options))
 }
 
 /// Starts etcd_kv_put asynchronously; see etcd_kv_get_async. Calls in flight may be applied in any order. If the order
@@ -152,7 +173,7 @@ pub unsafe extern "C" fn etcd_kv_put_async(
     value_len: usize,
     options: *const etcd_kv_put_options,
 ) -> *mut etcd_future {
-    start(c"kv_put", client, context, || arguments::put(key, key_len, value, value_len, options))
+    call::future(client, context, |client| put(client, key, key_len, value, value_len, options))
 }
 
 /// Deletes a key, or with options a range of keys. A missing key is not an error; etcd_kv_response_count returns the
@@ -170,7 +191,7 @@ pub unsafe extern "C" fn etcd_kv_delete(
     response: *mut *mut etcd_kv_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    run(c"kv_delete", client, context, response, error, || arguments::delete(key, key_len, options))
+    run(client, context, response, error, |client| delete(client, key, key_len, options))
 }
 
 /// Starts etcd_kv_delete asynchronously; see etcd_kv_get_async.
@@ -182,7 +203,7 @@ pub unsafe extern "C" fn etcd_kv_delete_async(
     key_len: usize,
     options: *const etcd_kv_delete_options,
 ) -> *mut etcd_future {
-    start(c"kv_delete", client, context, || arguments::delete(key, key_len, options))
+    call::future(client, context, |client| delete(client, key, key_len, options))
 }
 
 /// Runs a transaction atomically; all its writes get one revision. A comparison that does not hold is not an error:
@@ -216,7 +237,7 @@ pub unsafe extern "C" fn etcd_kv_commit(
     response: *mut *mut etcd_kv_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    run(c"kv_commit", client, context, response, error, || builder::required("txn", txn).map(KvCall::Commit))
+    run(client, context, response, error, |client| Ok(client.kv().commit(builder::required("txn", txn)?)))
 }
 
 /// Starts etcd_kv_commit asynchronously; see etcd_kv_get_async. The transaction may be changed or freed as soon as this
@@ -227,11 +248,7 @@ pub unsafe extern "C" fn etcd_kv_commit_async(
     context: *const etcd_context,
     txn: *const etcd_kv_txn,
 ) -> *mut etcd_future {
-    start(c"kv_commit", client, context, || builder::required("txn", txn).map(KvCall::Commit))
-}
-
-fn compact(revision: i64, physical: c_int) -> Result<KvCall<'static>> {
-    Ok(KvCall::Compact { revision: non_negative("revision", revision)?, physical: physical != 0 })
+    call::future(client, context, |client| Ok(client.kv().commit(builder::required("txn", txn)?)))
 }
 
 /// Discards the history before `revision`, in the whole store and not only in the client's namespace. If `physical` is
@@ -248,7 +265,7 @@ pub unsafe extern "C" fn etcd_kv_compact(
     physical: c_int,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    run(c"kv_compact", client, context, ptr::null_mut(), error, || compact(revision, physical))
+    run(client, context, ptr::null_mut(), error, |client| Ok(client.kv().compaction(revision, physical != 0)))
 }
 
 /// Starts etcd_kv_compact asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take.
@@ -259,7 +276,7 @@ pub unsafe extern "C" fn etcd_kv_compact_async(
     revision: i64,
     physical: c_int,
 ) -> *mut etcd_future {
-    start(c"kv_compact", client, context, || compact(revision, physical))
+    call::future(client, context, |client| Ok(client.kv().compaction(revision, physical != 0)))
 }
 
 /// Like etcd_future_take_response, for etcd_kv_get_async and the other key-value calls. `response` may be NULL. The

@@ -8,17 +8,15 @@ use bytes::Bytes;
 use once_cell::race::OnceBox;
 use smallvec::SmallVec;
 
+use crate::api::Outcome;
+use crate::api::coordination::raw::{Record, Tree};
+use crate::api::kv::raw::{KvResponse, PageClaim, Part, PartKind, Responder, pack, pack_with_types};
+use crate::api::raw::memory::{self, SmallAllocations};
+use crate::api::raw::{KeyValue, Packed, Result};
 use crate::capi::border::key_value::{EntryView, etcd_kv};
 use crate::capi::border::{guard, key_value};
-use crate::common::error::{Outcome, Result};
-use crate::common::key_value::KeyValue;
-use crate::common::memory;
-use crate::common::memory::SmallAllocations;
 use crate::ffi::handle::{Handle, Object};
 use crate::ffi::{handle, out};
-use crate::recipes::mirror::tree::{Record, Tree};
-use crate::types::kv::response::{KvResponse, PageClaim, Part, PartKind, Responder, pack, pack_with_types};
-use crate::types::packed::Packed;
 
 const WHAT: &str = "an answer";
 

@@ -2,22 +2,21 @@
 
 use std::ffi::c_char;
 use std::ptr;
-use std::sync::Arc;
 
 use super::get_options::etcd_kv_get_options;
+use super::response;
 use super::response::etcd_kv_response;
-use super::{arguments, response};
-use crate::capi::border::call::Subject;
-use crate::capi::border::client_handle::ClientHandle;
+use crate::api::Client;
+use crate::api::kv::Scan;
+use crate::capi::border::call::Owner;
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
-use crate::capi::border::{call, guard};
+use crate::capi::border::{builder, call, guard};
 use crate::capi::client::etcd_client;
 use crate::capi::status::etcd_status;
-use crate::client::kv::Scan;
 use crate::ffi::handle::Handle;
-use crate::ffi::{handle, out};
+use crate::ffi::{handle, out, strings};
 
 /// Reads a range of any size page by page, at one revision. Keeps its client alive. Use it from one thread at a time.
 /// It holds at most one response, which may serve several pages. On etcd 3.7, a scan of over 32 MiB may keep a
@@ -26,27 +25,21 @@ pub struct etcd_kv_scan {
     _opaque: [u8; 0],
 }
 
-pub struct ScanHandle {
-    client: Arc<ClientHandle>,
-    scan: Arc<Scan>,
-}
-
 impl Handle for etcd_kv_scan {
-    type Value = ScanHandle;
+    type Value = Scan;
     type Storage = handle::Boxed;
     const TAG: u64 = 0x656b_7673_6361_6e31;
 
-    fn is_inherited(scan: &ScanHandle) -> bool {
-        scan.client.is_inherited()
+    fn is_inherited(scan: &Scan) -> bool {
+        scan.client().is_inherited()
     }
 }
 
-impl Subject for etcd_kv_scan {
-    const ARGUMENT: &str = "scan";
-    type Object = Arc<Scan>;
+impl Owner for etcd_kv_scan {
+    const NAME: &str = "scan";
 
-    fn share(handle: &ScanHandle) -> (Arc<ClientHandle>, Arc<Scan>) {
-        (handle.client.clone(), handle.scan.clone())
+    fn client(scan: &Scan) -> &Client {
+        scan.client()
     }
 }
 
@@ -79,10 +72,11 @@ pub unsafe extern "C" fn etcd_kv_scan_new(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(scan, ptr::null_mut());
-    call::with(client, ptr::null(), error, |owner, _| {
+    call::direct(client, ptr::null(), error, |client, _| {
         guard::present("scan", scan)?;
-        let new = Scan::new(&owner.client, &arguments::get(key, key_len, options)?, page_len)?;
-        out::put(scan, handle::give(ScanHandle { client: owner, scan: Arc::new(new) }));
+        let key = strings::bytes("key", key, key_len)?;
+        let new = builder::with_options(options, |options| client.kv().new_scan(key, options, page_len))??;
+        out::put(scan, handle::give(new));
         Ok(())
     })
 }
@@ -113,7 +107,7 @@ pub unsafe extern "C" fn etcd_kv_scan_next(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(page, ptr::null_mut());
-    call::run(c"kv_scan_next", scan, context, error, |scan| Ok(scan.next()), |claim, _| response::put_page(page, claim))
+    call::blocking(scan, context, error, |scan| Ok(scan.next_call()), |claim, _| response::put_page(page, claim))
 }
 
 /// Starts etcd_kv_scan_next asynchronously; see etcd_kv_get_async. etcd_future_take_kv_response gives the page, or
@@ -126,7 +120,7 @@ pub unsafe extern "C" fn etcd_kv_scan_next_async(
     scan: *mut etcd_kv_scan,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(c"kv_scan_next", scan, context, |scan| Ok(scan.next()))
+    call::future(scan, context, |scan| Ok(scan.next_call()))
 }
 
 /// Frees a scan, also before its end. A call that runs in a future continues, and its page can still be taken. NULL is

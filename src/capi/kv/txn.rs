@@ -7,14 +7,13 @@ use super::arguments;
 use super::arguments::{etcd_compare, etcd_kv_field, operand, relation};
 use super::get_options::etcd_kv_get_options;
 use super::write_options::{etcd_kv_delete_options, etcd_kv_put_options};
+use crate::api::kv::Txn;
+use crate::api::kv::raw::{Operand, RangeEnd};
 use crate::capi::border::builder::Builder;
 use crate::capi::border::{builder, guard};
 use crate::capi::status::etcd_status;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, strings};
-use crate::types::kv::operation::{Action, Operand, Operation};
-use crate::types::kv::range::KeyRange;
-use crate::types::kv::txn::Txn;
 
 /// A transaction for etcd_kv_commit. Build it in the order in which it runs: comparisons, the operations to run if all
 /// of them hold, etcd_kv_txn_else, the operations to run otherwise. Each part may be missing. All arguments are copied,
@@ -62,8 +61,8 @@ pub unsafe extern "C" fn etcd_kv_txn_if(
     number: i64,
 ) -> etcd_status {
     builder::change(txn, "«etcd_kv_txn_if»", |txn| {
-        let range = KeyRange::single(strings::bytes("key", key, key_len)?)?;
-        txn.add(&Operation { action: Action::Compare(relation(compare)?, operand(field, number)?), range, value: b"" })
+        let key = strings::bytes("key", key, key_len)?;
+        txn.add_comparison(key, RangeEnd::Key(b""), relation(compare)?, operand(field, number)?, b"")
     })
 }
 
@@ -83,9 +82,9 @@ pub unsafe extern "C" fn etcd_kv_txn_if_value(
     value_len: usize,
 ) -> etcd_status {
     builder::change(txn, "«etcd_kv_txn_if_value»", |txn| {
-        let range = KeyRange::single(strings::bytes("key", key, key_len)?)?;
+        let key = strings::bytes("key", key, key_len)?;
         let value = strings::bytes("value", value, value_len)?;
-        txn.add(&Operation { action: Action::Compare(relation(compare)?, Operand::Value), range, value })
+        txn.add_comparison(key, RangeEnd::Key(b""), relation(compare)?, Operand::Value, value)
     })
 }
 
@@ -109,8 +108,8 @@ pub unsafe extern "C" fn etcd_kv_txn_if_range(
 ) -> etcd_status {
     builder::change(txn, "«etcd_kv_txn_if_range»", |txn| {
         let end = arguments::range_end(range_end, range_end_len)?;
-        let range = KeyRange::new(strings::bytes("key", key, key_len)?, end)?;
-        txn.add(&Operation { action: Action::Compare(relation(compare)?, operand(field, number)?), range, value: b"" })
+        let key = strings::bytes("key", key, key_len)?;
+        txn.add_comparison(key, end, relation(compare)?, operand(field, number)?, b"")
     })
 }
 
@@ -133,9 +132,9 @@ pub unsafe extern "C" fn etcd_kv_txn_if_range_value(
 ) -> etcd_status {
     builder::change(txn, "«etcd_kv_txn_if_range_value»", |txn| {
         let end = arguments::range_end(range_end, range_end_len)?;
-        let range = KeyRange::new(strings::bytes("key", key, key_len)?, end)?;
+        let key = strings::bytes("key", key, key_len)?;
         let value = strings::bytes("value", value, value_len)?;
-        txn.add(&Operation { action: Action::Compare(relation(compare)?, Operand::Value), range, value })
+        txn.add_comparison(key, end, relation(compare)?, Operand::Value, value)
     })
 }
 
@@ -150,7 +149,10 @@ pub unsafe extern "C" fn etcd_kv_txn_get(
     key_len: usize,
     options: *const etcd_kv_get_options,
 ) -> etcd_status {
-    builder::change(txn, "«etcd_kv_txn_get»", |txn| txn.add(&arguments::get(key, key_len, options)?))
+    builder::change(txn, "«etcd_kv_txn_get»", |txn| {
+        let key = strings::bytes("key", key, key_len)?;
+        builder::with_options(options, |options| txn.add_get(key, options))?
+    })
 }
 
 /// Adds a put to the current branch. `options` may be NULL. With etcd_kv_put_options_set_ttl_ms, each commit takes a
@@ -169,7 +171,9 @@ pub unsafe extern "C" fn etcd_kv_txn_put(
     options: *const etcd_kv_put_options,
 ) -> etcd_status {
     builder::change(txn, "«etcd_kv_txn_put»", |txn| {
-        txn.add_write(&arguments::put(key, key_len, value, value_len, options)?)
+        let key = strings::bytes("key", key, key_len)?;
+        let value = strings::bytes("value", value, value_len)?;
+        builder::with_options(options, |options| txn.add_put(key, value, options))?
     })
 }
 
@@ -185,7 +189,10 @@ pub unsafe extern "C" fn etcd_kv_txn_delete(
     key_len: usize,
     options: *const etcd_kv_delete_options,
 ) -> etcd_status {
-    builder::change(txn, "«etcd_kv_txn_delete»", |txn| txn.add_write(&arguments::delete(key, key_len, options)?))
+    builder::change(txn, "«etcd_kv_txn_delete»", |txn| {
+        let key = strings::bytes("key", key, key_len)?;
+        builder::with_options(options, |options| txn.add_delete(key, options))?
+    })
 }
 
 /// Adds a copy of `nested` to the current branch. Its comparisons see the store as it was before the outermost
@@ -199,7 +206,7 @@ pub unsafe extern "C" fn etcd_kv_txn_txn(txn: *mut etcd_kv_txn, nested: *const e
     let is_same = ptr::eq(txn, nested);
     builder::change(txn, "«etcd_kv_txn_txn»", |txn| {
         // A transaction that is nested in itself must not be borrowed a second time.
-        if is_same { txn.add_nested(&txn.try_clone()?) } else { txn.add_nested(builder::required("nested", nested)?) }
+        if is_same { txn.add_own_copy() } else { txn.add_nested(builder::required("nested", nested)?) }
     })
 }
 

@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use super::events::{EventsView, etcd_kv_events};
 use super::{arguments, events};
+use crate::api::Client;
 use crate::capi::border::builder::Builder;
 use crate::capi::border::call::Subject;
-use crate::capi::border::client_handle::ClientHandle;
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
@@ -36,7 +36,7 @@ pub struct etcd_kv_watcher {
 /// Calls clone it, so that a concurrent free only ends their wait.
 #[derive(Clone)]
 pub struct KvWatcherHandle {
-    client: Arc<ClientHandle>,
+    client: Client,
     watcher: Arc<KvWatcher>,
 }
 
@@ -54,7 +54,7 @@ impl Subject for etcd_kv_watcher {
     const ARGUMENT: &str = "watcher";
     type Object = Arc<KvWatcher>;
 
-    fn share(handle: &KvWatcherHandle) -> (Arc<ClientHandle>, Arc<KvWatcher>) {
+    fn share(handle: &KvWatcherHandle) -> (Client, Arc<KvWatcher>) {
         (handle.client.clone(), handle.watcher.clone())
     }
 }
@@ -88,7 +88,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_new(
     call::with(client, ptr::null(), error, |owner, _| {
         guard::present("watcher", watcher)?;
         let (key, options) = (strings::bytes("key", key, key_len)?, builder::optional("options", options)?);
-        let new = KvWatcher::new(owner.client.clone(), key, options.unwrap_or(&WatcherOptions::default()))?;
+        let new = KvWatcher::new(owner.core().clone(), key, options.unwrap_or(&WatcherOptions::default()))?;
         out::put(watcher, handle::give(KvWatcherHandle { client: owner, watcher: Arc::new(new) }));
         Ok(())
     })

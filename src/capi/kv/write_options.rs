@@ -3,13 +3,12 @@
 use std::ffi::{c_char, c_int};
 
 use super::arguments;
+use crate::api::kv::{DeleteOptions, PutOptions};
 use crate::capi::border::builder::Builder;
 use crate::capi::border::{builder, guard};
 use crate::capi::status::etcd_status;
 use crate::ffi::handle;
 use crate::ffi::handle::Handle;
-use crate::types::kv::options::{DeleteOptions, PutOptions, non_negative};
-use crate::types::kv::txn::Fenced;
 
 /// Options for etcd_kv_put and etcd_kv_txn_put. Setters copy their arguments. Many threads may share the options while
 /// none modifies them.
@@ -21,7 +20,7 @@ pub struct etcd_kv_put_options {
 }
 
 impl Handle for etcd_kv_put_options {
-    type Value = Builder<Fenced<PutOptions>>;
+    type Value = Builder<PutOptions>;
     type Storage = handle::Boxed;
     const TAG: u64 = 0x656b_7670_7574_6f70;
 }
@@ -45,7 +44,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_free(options: *mut etcd_kv_put_opti
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or lease is 0.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_put_options_set_lease(options: *mut etcd_kv_put_options, lease: i64) -> etcd_status {
-    builder::change(options, "«etcd_kv_put_options_set_lease»", |Fenced { options, .. }| options.set_lease(lease))
+    builder::change(options, "«etcd_kv_put_options_set_lease»", |options| options.set_lease(lease))
 }
 
 /// Makes the key expire after `ttl_ms` milliseconds, rounded up to seconds and to etcd's minimum (2 s by default). Each
@@ -59,7 +58,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_lease(options: *mut etcd_kv_put
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ttl_ms is 0 or negative.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_put_options_set_ttl_ms(options: *mut etcd_kv_put_options, ttl_ms: i64) -> etcd_status {
-    builder::change(options, "«etcd_kv_put_options_set_ttl_ms»", |Fenced { options, .. }| options.set_ttl_ms(ttl_ms))
+    builder::change(options, "«etcd_kv_put_options_set_ttl_ms»", |options| options.set_ttl_ms(ttl_ms))
 }
 
 /// If `on` is nonzero, the response holds the key-value that the put replaced, if there was one.
@@ -67,7 +66,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_ttl_ms(options: *mut etcd_kv_pu
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_put_options_set_prev_kv(options: *mut etcd_kv_put_options, on: c_int) -> etcd_status {
-    builder::set(options, |Fenced { options, .. }| options.prev_kv = on != 0)
+    builder::set(options, |options| options.raw.options.prev_kv = on != 0)
 }
 
 /// If `on` is nonzero, the key keeps its value. etcd refuses the put if its value is not empty
@@ -79,7 +78,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_ignore_value(
     options: *mut etcd_kv_put_options,
     on: c_int,
 ) -> etcd_status {
-    builder::set(options, |Fenced { options, .. }| options.ignore_value = on != 0)
+    builder::set(options, |options| options.raw.options.ignore_value = on != 0)
 }
 
 /// If `on` is nonzero, the key keeps its lease. etcd refuses the put if it also names a lease (ETCD_API_LEASE_PROVIDED)
@@ -91,7 +90,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_ignore_lease(
     options: *mut etcd_kv_put_options,
     on: c_int,
 ) -> etcd_status {
-    builder::set(options, |Fenced { options, .. }| options.ignore_lease = on != 0)
+    builder::set(options, |options| options.raw.options.ignore_lease = on != 0)
 }
 
 /// Makes the put conditional: it happens only if the key's mod revision is `revision`. 0 means that the key must not
@@ -104,10 +103,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_prev_revision(
     options: *mut etcd_kv_put_options,
     revision: i64,
 ) -> etcd_status {
-    builder::change(options, "«etcd_kv_put_options_set_prev_revision»", |Fenced { options, .. }| {
-        options.prev_revision = Some(non_negative("revision", revision)?);
-        Ok(())
-    })
+    builder::change(options, "«etcd_kv_put_options_set_prev_revision»", |options| options.set_prev_revision(revision))
 }
 
 /// Options for etcd_kv_delete and etcd_kv_txn_delete. Setters copy their arguments. Many threads may share the options
@@ -120,7 +116,7 @@ pub struct etcd_kv_delete_options {
 }
 
 impl Handle for etcd_kv_delete_options {
-    type Value = Builder<Fenced<DeleteOptions>>;
+    type Value = Builder<DeleteOptions>;
     type Storage = handle::Boxed;
     const TAG: u64 = 0x656b_7664_656c_6f70;
 }
@@ -148,7 +144,7 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_prefix(
     options: *mut etcd_kv_delete_options,
     on: c_int,
 ) -> etcd_status {
-    builder::set(options, |Fenced { options, .. }| options.range.prefix = on != 0)
+    builder::set(options, |options| options.raw.options.range.prefix = on != 0)
 }
 
 /// If `on` is nonzero, deletes the key and all greater keys, in byte order. An empty key then means all keys.
@@ -159,7 +155,7 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_from_key(
     options: *mut etcd_kv_delete_options,
     on: c_int,
 ) -> etcd_status {
-    builder::set(options, |Fenced { options, .. }| options.range.from_key = on != 0)
+    builder::set(options, |options| options.raw.options.range.from_key = on != 0)
 }
 
 /// Deletes the keys from the key up to but excluding `range_end`, in byte order. NULL with length 0, the default, means
@@ -174,8 +170,8 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_range_end(
     range_end: *const c_char,
     range_end_len: usize,
 ) -> etcd_status {
-    builder::change(options, "«etcd_kv_delete_options_set_range_end»", |Fenced { options, .. }| {
-        options.range.set_end(arguments::range_end(range_end, range_end_len)?)
+    builder::change(options, "«etcd_kv_delete_options_set_range_end»", |options| {
+        options.set_range_end(arguments::range_end(range_end, range_end_len)?)
     })
 }
 
@@ -187,7 +183,7 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_prev_kv(
     options: *mut etcd_kv_delete_options,
     on: c_int,
 ) -> etcd_status {
-    builder::set(options, |Fenced { options, .. }| options.prev_kv = on != 0)
+    builder::set(options, |options| options.raw.options.prev_kv = on != 0)
 }
 
 /// Makes the delete conditional: it happens only if the key's mod revision is `revision`. 0 means that the key must not
@@ -200,8 +196,7 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_prev_revision(
     options: *mut etcd_kv_delete_options,
     revision: i64,
 ) -> etcd_status {
-    builder::change(options, "«etcd_kv_delete_options_set_prev_revision»", |Fenced { options, .. }| {
-        options.prev_revision = Some(non_negative("revision", revision)?);
-        Ok(())
+    builder::change(options, "«etcd_kv_delete_options_set_prev_revision»", |options| {
+        options.set_prev_revision(revision)
     })
 }

@@ -6,8 +6,9 @@ use std::sync::Arc;
 
 use super::session;
 use super::session::etcd_session;
+use crate::api::Client;
+use crate::api::raw::Finished;
 use crate::capi::border::call::Subject;
-use crate::capi::border::client_handle::{ClientHandle, Finished};
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
@@ -51,8 +52,8 @@ impl Request {
         Acquisition::prepare(owner, access, mode, name, strings::bytes("value", self.value, self.value_len)?)
     }
 
-    unsafe fn prepare_private(&self, owner: &ClientHandle, ttl_ms: i64) -> Result<Call<OwnedLock>> {
-        self.prepare(Owner::Private { client: owner.client.clone(), ttl_ms })
+    unsafe fn prepare_private(&self, owner: &Client, ttl_ms: i64) -> Result<Call<OwnedLock>> {
+        self.prepare(Owner::Private { client: owner.core().clone(), ttl_ms })
     }
 }
 
@@ -358,7 +359,7 @@ pub struct etcd_lock {
 
 pub struct LockHandle {
     pub(crate) lock: OwnedLock,
-    pub(crate) client: Arc<ClientHandle>,
+    pub(crate) client: Client,
 }
 
 impl Handle for etcd_lock {
@@ -375,7 +376,7 @@ impl Subject for etcd_lock {
     const ARGUMENT: &str = "lock";
     type Object = Arc<Lock>;
 
-    fn share(handle: &LockHandle) -> (Arc<ClientHandle>, Arc<Lock>) {
+    fn share(handle: &LockHandle) -> (Client, Arc<Lock>) {
         (handle.client.clone(), handle.lock.0.clone())
     }
 }
@@ -488,7 +489,7 @@ pub unsafe extern "C" fn etcd_lock_revision(lock: *const etcd_lock) -> i64 {
 /// becomes ETCD_ERR_CANCELED when the lock is released or freed, its session closed or detached, or its client closed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_lock_context(lock: *const etcd_lock, parent: *const etcd_context) -> *mut etcd_context {
-    session::ownership_context(handle::borrow(lock).map(|handle| (&*handle.client, handle.lock.0.ownership())), parent)
+    session::ownership_context(handle::borrow(lock).map(|handle| (&handle.client, handle.lock.0.ownership())), parent)
 }
 
 /// Frees a lock. If it is still held, the background thread releases it; call etcd_client_close before the process

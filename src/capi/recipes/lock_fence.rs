@@ -31,7 +31,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_lock(
     options: *mut etcd_kv_put_options,
     lock: *const etcd_lock,
 ) -> etcd_status {
-    builder::change(options, "«etcd_kv_put_options_set_lock»", |options| set(&mut options.fence, lock))
+    builder::change(options, "«etcd_kv_put_options_set_lock»", |options| set(&mut options.raw.fence, lock))
 }
 
 /// Fences the delete; see etcd_kv_put_options_set_lock.
@@ -44,7 +44,7 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_lock(
     options: *mut etcd_kv_delete_options,
     lock: *const etcd_lock,
 ) -> etcd_status {
-    builder::change(options, "«etcd_kv_delete_options_set_lock»", |options| set(&mut options.fence, lock))
+    builder::change(options, "«etcd_kv_delete_options_set_lock»", |options| set(&mut options.raw.fence, lock))
 }
 
 /// Fences the whole transaction: neither branch runs unless `lock` is still held in the store. Otherwise like
@@ -56,5 +56,5 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_lock(
 /// ETCD_ERR_NO_MEMORY: out of memory for the copy.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_txn_set_lock(txn: *mut etcd_kv_txn, lock: *const etcd_lock) -> etcd_status {
-    builder::change(txn, "«etcd_kv_txn_set_lock»", |txn| set(&mut txn.fence, lock))
+    builder::change(txn, "«etcd_kv_txn_set_lock»", |txn| set(&mut txn.raw.fence, lock))
 }

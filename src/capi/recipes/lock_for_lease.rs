@@ -2,10 +2,9 @@
 
 use std::ffi::c_char;
 use std::ptr;
-use std::sync::Arc;
 
+use crate::api::Client;
 use crate::capi::border::call;
-use crate::capi::border::client_handle::ClientHandle;
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::client::etcd_client;
@@ -50,11 +49,11 @@ pub unsafe extern "C" fn etcd_lock_acquire_for_lease(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
-    let prepare = |owner: Arc<ClientHandle>| {
+    let prepare = |owner: Client| {
         let name = strings::bytes("name", name, name_len)?;
         let bytes = strings::bytes("value", value, value_len)?;
         let value = if value.is_null() { None } else { Some(bytes) };
-        lock::acquire_for_lease(owner.client.clone(), name, lease, value)
+        lock::acquire_for_lease(owner.core().clone(), name, lease, value)
     };
     call::run(c"lock_acquire", client, context, error, prepare, |won, _| response::put(response, *won, false))
 }

@@ -4,8 +4,8 @@ use std::ffi::c_char;
 use std::ptr;
 use std::sync::Arc;
 
+use crate::api::Client;
 use crate::capi::border::call::Subject;
-use crate::capi::border::client_handle::ClientHandle;
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
@@ -30,7 +30,7 @@ pub struct etcd_mirror {
 }
 
 pub struct MirrorHandle {
-    client: Arc<ClientHandle>,
+    client: Client,
     /// Shared with the calls that wait, because the handle may be freed meanwhile.
     mirror: Arc<Mirror>,
 }
@@ -55,7 +55,7 @@ impl Subject for etcd_mirror {
     const ARGUMENT: &str = "mirror";
     type Object = Arc<Mirror>;
 
-    fn share(handle: &MirrorHandle) -> (Arc<ClientHandle>, Arc<Mirror>) {
+    fn share(handle: &MirrorHandle) -> (Client, Arc<Mirror>) {
         (handle.client.clone(), handle.mirror.clone())
     }
 }
@@ -85,7 +85,7 @@ pub unsafe extern "C" fn etcd_mirror_new(
     out::put(mirror, ptr::null_mut());
     call::with(client, ptr::null(), error, |owner, _| {
         guard::present("mirror", mirror)?;
-        let new = Mirror::start(owner.client.clone(), strings::bytes("prefix", prefix, prefix_len)?)?;
+        let new = Mirror::start(owner.core().clone(), strings::bytes("prefix", prefix, prefix_len)?)?;
         out::put(mirror, handle::give(MirrorHandle { client: owner, mirror: Arc::new(new) }));
         Ok(())
     })
@@ -154,7 +154,10 @@ pub unsafe extern "C" fn etcd_mirror_get(
         if client.is_inherited() {
             return Err(Error::new(Status::Forked, "the mirror was made before fork(); make a new one in the child"));
         }
-        match mirror.get(strings::bytes("key", key, key_len)?, builder::optional("options", options)?)? {
+        match mirror.get(
+            strings::bytes("key", key, key_len)?,
+            builder::optional("options", options)?.map(|options| &options.raw),
+        )? {
             LocalResponse::Key { revision, found } => response::put_one(response, found, revision),
             LocalResponse::Whole { revision, tree } => response::put_tree(response, tree, revision)?,
             LocalResponse::Range(range) => response::put(response, range, false)?,

@@ -4,8 +4,8 @@ use std::ffi::c_char;
 use std::ptr;
 use std::sync::Arc;
 
+use crate::api::Client;
 use crate::capi::border::call::Subject;
-use crate::capi::border::client_handle::ClientHandle;
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
@@ -23,7 +23,7 @@ pub struct etcd_registration {
 }
 
 pub struct RegistrationHandle {
-    client: Arc<ClientHandle>,
+    client: Client,
     registration: Arc<Registration>,
 }
 
@@ -41,7 +41,7 @@ impl Subject for etcd_registration {
     const ARGUMENT: &str = "registration";
     type Object = Arc<Registration>;
 
-    fn share(handle: &RegistrationHandle) -> (Arc<ClientHandle>, Arc<Registration>) {
+    fn share(handle: &RegistrationHandle) -> (Client, Arc<Registration>) {
         (handle.client.clone(), handle.registration.clone())
     }
 }
@@ -75,7 +75,7 @@ pub unsafe extern "C" fn etcd_registration_new(
     call::with(client, ptr::null(), error, |owner, _| {
         guard::present("registration", registration)?;
         let (key, value) = (strings::bytes("key", key, key_len)?, strings::bytes("value", value, value_len)?);
-        let new = Registration::start(&owner.client, key, value, ttl_ms)?;
+        let new = Registration::start(owner.core(), key, value, ttl_ms)?;
         out::put(registration, handle::give(RegistrationHandle { client: owner, registration: new }));
         Ok(())
     })

@@ -5,8 +5,9 @@ use std::ptr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::api::Client;
+use crate::api::raw::Finished;
 use crate::capi::border::call::Subject;
-use crate::capi::border::client_handle::{ClientHandle, Finished};
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
@@ -30,7 +31,7 @@ pub struct etcd_session {
 
 #[derive(Clone)]
 pub struct SessionHandle {
-    pub(crate) client: Arc<ClientHandle>,
+    pub(crate) client: Client,
     pub(crate) session: Arc<Session>,
 }
 
@@ -48,7 +49,7 @@ impl Subject for etcd_session {
     const ARGUMENT: &str = "session";
     type Object = Arc<Session>;
 
-    fn share(handle: &SessionHandle) -> (Arc<ClientHandle>, Arc<Session>) {
+    fn share(handle: &SessionHandle) -> (Client, Arc<Session>) {
         (handle.client.clone(), handle.session.clone())
     }
 }
@@ -72,20 +73,19 @@ unsafe fn open(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(session, ptr::null_mut());
-    let prepare = |owner: Arc<ClientHandle>| {
-        guard::present("session", session).map(|()| Session::open_call(owner.client.clone(), source))
-    };
+    let prepare =
+        |owner: Client| guard::present("session", session).map(|()| Session::open_call(owner.core().clone(), source));
     call::run(operation, client, context, error, prepare, |new, finished| put(session, new, finished))
 }
 
 /// Creates the context of a session or lock. `held` is None if that is NULL.
 pub(crate) unsafe fn ownership_context(
-    held: Option<(&ClientHandle, &Ownership)>,
+    held: Option<(&Client, &Ownership)>,
     parent: *const etcd_context,
 ) -> *mut etcd_context {
     guard::infallible(ptr::null_mut(), || {
         handle::give(match (held, guard::optional_or_inherited("parent", parent)) {
-            (Some((client, _)), _) if client.is_inherited() => Context::inherited(client.process),
+            (Some((client, _)), _) if client.is_inherited() => Context::inherited(client.process()),
             (Some((_, ownership)), Ok(parent)) => ownership.context(parent),
             // NULL would mean "no limit" to the calls that get it.
             _ => Ownership::until(Duration::ZERO).context(None),
@@ -122,7 +122,7 @@ pub unsafe extern "C" fn etcd_session_new_async(
     ttl_ms: i64,
 ) -> *mut etcd_future {
     call::start(c"session_new", client, context, |owner| {
-        Ok(Session::open_call(owner.client.clone(), Source::Grant { ttl_ms }))
+        Ok(Session::open_call(owner.core().clone(), Source::Grant { ttl_ms }))
     })
 }
 
@@ -153,7 +153,7 @@ pub unsafe extern "C" fn etcd_session_resume_async(
     lease: i64,
 ) -> *mut etcd_future {
     call::start(c"session_resume", client, context, |owner| {
-        Ok(Session::open_call(owner.client.clone(), Source::Resume(lease)))
+        Ok(Session::open_call(owner.core().clone(), Source::Resume(lease)))
     })
 }
 
@@ -218,10 +218,7 @@ pub unsafe extern "C" fn etcd_session_context(
     session: *const etcd_session,
     parent: *const etcd_context,
 ) -> *mut etcd_context {
-    ownership_context(
-        handle::borrow(session).map(|handle| (&*handle.client, handle.session.handle_ownership())),
-        parent,
-    )
+    ownership_context(handle::borrow(session).map(|handle| (&handle.client, handle.session.handle_ownership())), parent)
 }
 
 /// Ends the session and revokes its lease, which deletes its keys and frees its locks at once. If the request fails, the

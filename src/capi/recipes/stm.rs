@@ -6,17 +6,20 @@ use std::sync::Arc;
 
 use super::lock::etcd_lock;
 use super::lock_fence::optional_fence;
+use crate::api::Client;
+use crate::api::kv::PutOptions;
+use crate::api::raw::Finished;
+use crate::capi::border::builder;
 use crate::capi::border::call::Subject;
-use crate::capi::border::client_handle::{ClientHandle, Finished};
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
 use crate::capi::border::key_value::etcd_kv;
 use crate::capi::border::{call, guard, key_value};
 use crate::capi::client::etcd_client;
+use crate::capi::kv::response;
 use crate::capi::kv::response::etcd_kv_response;
 use crate::capi::kv::write_options::etcd_kv_put_options;
-use crate::capi::kv::{arguments, response};
 use crate::capi::status::etcd_status;
 use crate::client::call::Call;
 use crate::common::error::{Error, Result};
@@ -42,7 +45,7 @@ pub struct etcd_kv_stm {
 
 #[derive(Clone)]
 pub struct StmHandle {
-    client: Arc<ClientHandle>,
+    client: Client,
     stm: Arc<Stm>,
 }
 
@@ -60,7 +63,7 @@ impl Subject for etcd_kv_stm {
     const ARGUMENT: &str = "stm";
     type Object = Arc<Stm>;
 
-    fn share(handle: &StmHandle) -> (Arc<ClientHandle>, Arc<Stm>) {
+    fn share(handle: &StmHandle) -> (Client, Arc<Stm>) {
         (handle.client.clone(), handle.stm.clone())
     }
 }
@@ -131,7 +134,7 @@ pub unsafe extern "C" fn etcd_kv_update(
     call::with(client, context, error, |owner, context| {
         let function = r#fn.ok_or_else(|| Error::invalid_argument("fn", "is NULL"))?;
         let key = memory::copy_bytes(strings::bytes("key", key, key_len)?, "a key")?;
-        let stm = Stm::new(owner.client.clone(), optional_fence(lock)?)?;
+        let stm = Stm::new(owner.core().clone(), optional_fence(lock)?)?;
         let change = Object::borrowed::<etcd_kv_change>(ChangeHandle { stm: stm.clone(), key });
         repeat(&owner, &stm, context, response, &|| {
             let get = stm.clone().get(&change.value().key, context.is_some())?;
@@ -193,7 +196,7 @@ pub unsafe extern "C" fn etcd_kv_transact(
     out::put(response, ptr::null_mut());
     call::with(client, context, error, |owner, context| {
         let function = r#fn.ok_or_else(|| Error::invalid_argument("fn", "is NULL"))?;
-        let stm = Stm::new(owner.client.clone(), optional_fence(lock)?)?;
+        let stm = Stm::new(owner.core().clone(), optional_fence(lock)?)?;
         let lent = Object::borrowed::<etcd_kv_stm>(StmHandle { client: owner.clone(), stm: stm.clone() });
         // A copy, because another thread may free the application's context during the call.
         let lent_context = context.cloned().map(Object::borrowed::<etcd_context>);
@@ -209,7 +212,7 @@ pub unsafe extern "C" fn etcd_kv_transact(
 
 /// See `Stm::repeat`.
 unsafe fn repeat(
-    owner: &Arc<ClientHandle>,
+    owner: &Client,
     stm: &Arc<Stm>,
     context: Option<&Context>,
     response: *mut *mut etcd_kv_response,
@@ -246,7 +249,7 @@ pub unsafe extern "C" fn etcd_kv_stm_new(
     out::put(stm, ptr::null_mut());
     call::with(client, ptr::null(), error, |owner, _| {
         guard::present("stm", stm)?;
-        let new = Stm::new(owner.client.clone(), optional_fence(lock)?)?;
+        let new = Stm::new(owner.core().clone(), optional_fence(lock)?)?;
         out::put(stm, handle::give(StmHandle { client: owner, stm: new }));
         Ok(())
     })
@@ -330,9 +333,17 @@ pub unsafe extern "C" fn etcd_kv_stm_put(
     value_len: usize,
     options: *const etcd_kv_put_options,
 ) -> etcd_status {
-    change(stm, |stm| match arguments::put(key, key_len, value, value_len, options)? {
-        KvCall::Single(put) => stm.put(&put),
-        _ => Err(Error::invalid_argument("options", "«_set_lock» does not work here; give the lock to the whole call")),
+    change(stm, |stm| {
+        match builder::optional("options", options)?
+            .unwrap_or(&PutOptions::new())
+            .put(strings::bytes("key", key, key_len)?, strings::bytes("value", value, value_len)?)?
+        {
+            KvCall::Single(put) => stm.put(&put),
+            _ => Err(Error::invalid_argument(
+                "options",
+                "«_set_lock» does not work here; give the lock to the whole call",
+            )),
+        }
     })
 }
 

@@ -4,12 +4,16 @@ use super::options::{DeleteOptions, GetOptions, PutOptions, Query, conflict};
 use super::range::{KeyRange, RangeEnd};
 use crate::common::error::{Error, Result};
 
-/// The numbers are those of etcd's `CompareResult`.
+/// How a field in the store must relate to the operand of a comparison. The numbers are those of etcd's `CompareResult`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Relation {
+    /// The field equals the operand.
     Equal = 0,
+    /// The field is greater.
     Greater = 1,
+    /// The field is less.
     Less = 2,
+    /// The field differs.
     NotEqual = 3,
 }
 

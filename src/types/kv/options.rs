@@ -10,7 +10,7 @@ use crate::types::keys::DEFAULT_IDLE_TIMEOUT;
 use crate::types::lease::ttl_seconds;
 
 /// The three ways to extend a key to a range. They exclude each other.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct RangeOptions {
     pub prefix: bool,
     pub from_key: bool,
@@ -45,13 +45,18 @@ pub fn conflict(one: &str, other: &str) -> Error {
     Error::invalid_argument("options", format_args!("{one} and {other} exclude each other; use one of them"))
 }
 
-/// The numbers are those of etcd's `SortTarget`.
+/// What a get sorts by. The numbers are those of etcd's `SortTarget`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SortField {
+    /// The key, in byte order.
     Key = 0,
+    /// The number of puts since the key was created.
     Version = 1,
+    /// The revision that created the key.
     CreateRevision = 2,
+    /// The revision that last changed the key.
     ModRevision = 3,
+    /// The value, in byte order.
     Value = 4,
 }
 
@@ -81,7 +86,7 @@ pub struct Query {
     pub create_revisions: Revisions,
 }
 
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct GetOptions {
     pub range: RangeOptions,
     /// Empty if it is not set.
@@ -116,7 +121,7 @@ impl PutOptions {
     }
 }
 
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct DeleteOptions {
     pub range: RangeOptions,
     pub prev_kv: bool,

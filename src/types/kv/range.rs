@@ -24,7 +24,7 @@ pub enum RangeEnd<'a> {
 }
 
 /// One key, or the keys from `key` up to but excluding `end`.
-#[derive(Debug, PartialEq, Eq, Hash)]
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct KeyRange<'a> {
     /// Never empty.
     pub key: Cow<'a, [u8]>,

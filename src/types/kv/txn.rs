@@ -46,7 +46,7 @@ enum Section {
 /// Receives the steps of a transaction in order.
 pub type Visitor<'v> = &'v mut dyn FnMut(Step<&Operation<'_>>) -> Result<()>;
 
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct Txn {
     steps: Vec<Step<Stored>>,
     bytes: Vec<u8>,
@@ -175,7 +175,7 @@ impl Txn {
 
 /// Comparisons of create revisions, which hold while a lock does. The first is that of the lock's entry. Their keys include
 /// the lock's namespace, because the client that writes may have another.
-#[derive(Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
 pub struct Fence(Vec<(KeyRange<'static>, Relation, i64)>);
 
 impl Fence {
@@ -209,7 +209,7 @@ impl Fence {
 }
 
 /// The options of a put or delete. The fence is apart, because it belongs to the call and not to the operation.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct Fenced<T> {
     pub options: T,
     pub fence: Option<Fence>,

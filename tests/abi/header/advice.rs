@@ -7,7 +7,7 @@ use etcd_client::testing::Language;
 use etcd_test_support::stage::include_dir;
 
 /// Texts that are no advice, and advice for mistakes that only a C program can make.
-const UNTRANSLATED: [(&str, &str); 14] = [
+const UNTRANSLATED: [(&str, &str); 15] = [
     ("capi/border/future.rs", "etcd_future_take"),
     ("capi/client/monitoring.rs", "etcd_client"),
     ("capi/kv/arguments.rs", "ETCD_"),
@@ -20,6 +20,7 @@ const UNTRANSLATED: [(&str, &str); 14] = [
     ("common/status.rs", "ETCD_"),
     ("ffi/strings.rs", "ETCD_PREFIX"),
     ("lib.rs", "ETCD_GENERATED_HEADER"),
+    ("lib.rs", "ETCD_TEST_EXAMPLE_ENDPOINTS"),
     ("tests.rs", ""),
     ("fuzz.rs", ""),
 ];

@@ -1,0 +1,1 @@
+//! Members, users and roles, and maintenance.

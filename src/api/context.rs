@@ -1,0 +1,72 @@
+//! Cancellation and deadlines that several calls share.
+
+use std::fmt;
+use std::time::Duration;
+
+use super::error::ErrorKind;
+use super::values::to_ms;
+use crate::common::status::Status;
+use crate::rt::context::Context as RawContext;
+
+/// Cancels calls and sets their deadline, like Go's context. Clones are the same context. Dropping one cancels nothing.
+///
+/// ```
+/// # let Some(client) = etcd_client::testing::example_client() else { return Ok(()) };
+/// use etcd_client::{Context, ErrorKind};
+///
+/// let context = Context::new();
+/// context.cancel();
+/// let error = client.kv().get("key").context(&context).wait().unwrap_err();
+/// assert_eq!(error.kind(), ErrorKind::Canceled);
+/// # Ok::<(), etcd_client::Error>(())
+/// ```
+#[derive(Clone)]
+pub struct Context(pub(crate) RawContext);
+
+impl Context {
+    /// Creates a context that ends when it is cancelled.
+    pub fn new() -> Context {
+        Context(RawContext::new(None))
+    }
+
+    /// Creates a context that also ends `timeout` from now.
+    pub fn with_timeout(timeout: Duration) -> Context {
+        Context(RawContext::with_timeout_ms(None, to_ms(timeout)))
+    }
+
+    /// Creates a context that ends with this one, and can be cancelled alone.
+    pub fn child(&self) -> Context {
+        Context(RawContext::new(Some(&self.0)))
+    }
+
+    /// Creates a child that also ends `timeout` from now.
+    pub fn child_with_timeout(&self, timeout: Duration) -> Context {
+        Context(RawContext::with_timeout_ms(Some(&self.0), to_ms(timeout)))
+    }
+
+    /// Ends this context and its children, and so their calls. Never blocks.
+    pub fn cancel(&self) {
+        self.0.cancel();
+    }
+
+    /// Why the context has ended, or `None` while it is active: [`ErrorKind::Canceled`],
+    /// [`ErrorKind::DeadlineExceeded`], [`ErrorKind::LeaseLost`] or [`ErrorKind::Forked`].
+    pub fn ended(&self) -> Option<ErrorKind> {
+        match self.0.status() {
+            Status::Ok => None,
+            status => Some(ErrorKind::of(status)),
+        }
+    }
+}
+
+impl Default for Context {
+    fn default() -> Context {
+        Context::new()
+    }
+}
+
+impl fmt::Debug for Context {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.debug_struct("Context").field("ended", &self.ended()).finish_non_exhaustive()
+    }
+}

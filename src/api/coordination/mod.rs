@@ -1,0 +1,3 @@
+//! Sessions, locks, registrations, mirrors and updates.
+
+pub(crate) mod raw;

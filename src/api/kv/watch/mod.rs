@@ -1,0 +1,1 @@
+//! Watchers of the v3 API.

@@ -1,0 +1,1 @@
+//! Leases, with which keys expire.

@@ -1,0 +1,27 @@
+//! Ties the result of a call to the inner form in which it travels, and which `capi` converts.
+
+use super::client::Client;
+use crate::common::error::Result;
+use crate::types::value::{self, Value};
+
+/// A type that a [`Call`](super::Call) can give. Only this crate implements it.
+pub trait Output: FromValue {}
+
+impl<T: FromValue> Output for T {}
+
+/// No other crate can name this trait.
+pub trait FromValue: Sized + Send + 'static {
+    /// What the call's task gives.
+    type Raw: value::Output + Send + 'static;
+
+    /// `value` was made from a `Raw`. This runs on the thread that takes the result.
+    fn from_value(value: Value, client: &Client) -> Result<Self>;
+}
+
+impl FromValue for () {
+    type Raw = ();
+
+    fn from_value(_: Value, _: &Client) -> Result<()> {
+        Ok(())
+    }
+}

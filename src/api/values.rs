@@ -1,0 +1,35 @@
+//! Takes Rust's values to the checks that both languages share.
+
+use std::time::Duration;
+
+use crate::common::error::{Error, Result};
+
+/// The first value that a builder has refused. The call that gets the builder reports it.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Refusal(Option<Error>);
+
+impl Refusal {
+    pub(crate) fn note(&mut self, result: Result<()>) {
+        if self.0.is_none() {
+            self.0 = result.err();
+        }
+    }
+
+    pub(crate) fn check(&self) -> Result<()> {
+        self.0.clone().map_or(Ok(()), Err)
+    }
+}
+
+/// Rounds up, because 0 often means no limit.
+pub(crate) fn to_ms(time: Duration) -> i64 {
+    i64::try_from(time.as_nanos().div_ceil(1_000_000)).unwrap_or(i64::MAX)
+}
+
+pub(crate) fn to_i64(count: usize) -> i64 {
+    i64::try_from(count).unwrap_or(i64::MAX)
+}
+
+/// A timeout of zero means no limit.
+pub(crate) fn to_limit(timeout: Duration) -> Option<Duration> {
+    if timeout.is_zero() { None } else { Some(timeout) }
+}
