@@ -47,10 +47,12 @@ enum Body<R> {
     /// Has its name for hooks and metrics.
     Operation(&'static CStr, RawCall<R>),
     /// Hooks and metrics do not see a wait.
-    Wait(StartWait),
+    Wait(RawCall<R>),
+    /// The wait for a watcher's next item, which needs no task if one has arrived.
+    Next(StartNext),
 }
 
-type StartWait = Box<dyn FnOnce(&Client, Option<&Context>) -> Result<PendingCall> + Send>;
+type StartNext = Box<dyn FnOnce(Option<&Context>) -> Result<PendingCall> + Send>;
 
 impl<T: Output> Call<T> {
     /// Ends the call when `context` ends. The client's request timeout then does not apply, so without a deadline or a
@@ -80,7 +82,7 @@ impl<T: Output> Call<T> {
                 Body::Operation(name, call) => {
                     client.finish(name, call, context.as_ref(), |raw, finished| convert(raw.into(), finished))
                 }
-                wait @ Body::Wait(_) => {
+                wait @ (Body::Wait(_) | Body::Next(_)) => {
                     callback::check_may_block()?;
                     let future = wait.start(&client, context.as_ref())?;
                     future.wait(PollTimeout::Infinite)?;
@@ -108,34 +110,46 @@ impl<T: Output> Call<T> {
         name: &'static CStr,
         prepare: impl FnOnce(&Arc<client::Client>) -> Result<RawCall<T::Raw>>,
     ) -> Call<T> {
-        let body = client.call(prepare).map(|call| Body::Operation(name, call)).map_err(after_panic);
-        Call { client: client.clone(), body, context: None, timeout: None }
+        Call::prepared(client, |core| Ok(Body::Operation(name, prepare(core)?)))
     }
 
-    /// A wait, such as that for a watcher's next event. `start` runs when the call starts.
-    #[expect(dead_code)]
-    pub(crate) fn of_wait(
+    /// Like `new`, for a wait that sends no request itself.
+    pub(super) fn of_wait(client: &Client, prepare: impl FnOnce() -> Result<RawCall<T::Raw>>) -> Call<T> {
+        Call::prepared(client, |_| prepare().map(Body::Wait))
+    }
+
+    /// The wait for a watcher's next item. `start` runs when the call starts.
+    pub(super) fn of_next(
         client: &Client,
-        start: impl FnOnce(&Client, Option<&Context>) -> Result<PendingCall> + Send + 'static,
+        start: impl FnOnce(Option<&Context>) -> Result<PendingCall> + Send + 'static,
     ) -> Call<T> {
-        Call { client: client.clone(), body: Ok(Body::Wait(Box::new(start))), context: None, timeout: None }
+        Call { client: client.clone(), body: Ok(Body::Next(Box::new(start))), context: None, timeout: None }
     }
 
-    /// The blocking form for C, inside `Client::call`. `put` gets the result in its inner form.
-    pub(crate) fn wait_raw(
+    fn prepared(client: &Client, prepare: impl FnOnce(&Arc<client::Client>) -> Result<Body<T::Raw>>) -> Call<T> {
+        // Cloned first, because another thread of a C program may free its handle from here on.
+        let client = client.clone();
+        let body = client.call(prepare).map_err(after_panic);
+        Call { client, body, context: None, timeout: None }
+    }
+
+    /// The blocking form for C. `put` gets the result in its inner form. It follows `new` at once, whose checks for a fork
+    /// and a panic therefore still hold.
+    pub(crate) fn wait_raw<V>(
         self,
         context: Option<&Context>,
-        put: impl FnOnce(T::Raw, Finished<'_>) -> Result<()>,
-    ) -> Result<()> {
-        match self.body? {
-            Body::Operation(name, call) => self.client.finish(name, call, context, put),
-            Body::Wait(_) => Err(Error::new(Status::Internal, "a wait has a blocking form of its own")),
-        }
+        put: impl FnOnce(T::Raw, Finished<'_>) -> Result<V>,
+    ) -> Result<V> {
+        let Body::Operation(name, call) = self.body? else {
+            return Err(Error::new(Status::Internal, "a wait has a blocking form of its own"));
+        };
+        self.client.poison_on_panic(|| self.client.finish(name, call, context, put))
     }
 
-    /// The asynchronous form for C, inside `Client::call`. Dropping the future lets the call go on.
+    /// The asynchronous form for C, which also follows `new` at once. Dropping the future lets the call go on.
     pub(crate) fn start_raw(self, context: Option<&Context>) -> Result<FutureHandle> {
-        self.body?.start(&self.client, context)
+        let body = self.body?;
+        self.client.poison_on_panic(|| body.start(&self.client, context))
     }
 
     pub(crate) fn kind() -> value::Kind {
@@ -155,10 +169,12 @@ impl<T: Output> Call<T> {
 
 impl<R: value::Output + 'static> Body<R> {
     fn start(self, client: &Client, context: Option<&Context>) -> Result<FutureHandle> {
-        match self {
-            Body::Operation(name, call) => client.start(name, call, context),
-            Body::Wait(start) => Ok(FutureHandle::new(R::KIND, start(client, context)?, None, client.clone())),
-        }
+        let pending = match self {
+            Body::Operation(name, call) => return client.start(name, call, context),
+            Body::Wait(call) => client.start_wait(call, context)?,
+            Body::Next(start) => start(context)?,
+        };
+        Ok(FutureHandle::new(R::KIND, pending, None, client.clone()))
     }
 }
 

@@ -5,7 +5,8 @@ use std::time::Duration;
 use std::{fmt, mem};
 
 use super::config::Config;
-use super::values::to_limit;
+use super::values::to_ms;
+use crate::cluster::config::timeout_from_ms;
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::status::Status;
 use crate::ffi::{panics, process};
@@ -63,7 +64,11 @@ impl Client {
     /// [`ErrorKind::DeadlineExceeded`](super::ErrorKind::DeadlineExceeded) if work was still in progress after
     /// `timeout`. The client is closed anyway.
     pub fn close(&self, timeout: Duration) -> super::Result<()> {
-        self.call_even_if_poisoned(|core| core.close(to_limit(timeout))).map_err(super::Error)
+        self.close_within_ms(to_ms(timeout)).map_err(super::Error)
+    }
+
+    pub(crate) fn close_within_ms(&self, timeout_ms: i64) -> Result<()> {
+        self.call_even_if_poisoned(|core| core.close(timeout_from_ms("timeout_ms", timeout_ms)?))
     }
 
     pub(crate) fn from_raw(config: cluster::config::Config) -> Result<Client> {

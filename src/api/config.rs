@@ -5,6 +5,8 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::error::{Error, Wording};
+use super::hook::{self, CallInfo};
 use super::values::{Refusal, to_limit};
 use crate::client::{environment, settings};
 use crate::cluster::config::{Config as RawConfig, Protocol, Setting};
@@ -45,7 +47,18 @@ impl Config {
     /// The defaults and the variables with which etcdctl connects, such as `ETCDCTL_ENDPOINTS` and `ETCDCTL_CACERT`.
     /// With `ETCDCTL_DISCOVERY_SRV` it blocks to look up the endpoints.
     pub fn from_env() -> Config {
-        Config::new().change(|raw| environment::read(raw, &[]))
+        Config::new().read_env(&[])
+    }
+
+    /// Applies the variables of [`from_env`](Config::from_env). Each replaces its setting, but a CA is added. `flags` are
+    /// a program's own flags with the names of etcdctl's, such as `--cacert=ca.pem`, and each replaces its variable.
+    pub fn read_env(self, flags: &[&str]) -> Config {
+        self.change(|raw| environment::read(raw, flags))
+    }
+
+    /// Like [`read_env`](Config::read_env), but keeps every setting that has been set before.
+    pub fn fill_from_env(self, flags: &[&str]) -> Config {
+        self.change(|raw| environment::fill(raw, flags))
     }
 
     /// Sets any setting by its name, from text as a configuration file has it: `"request_timeout"` and `"3s"`. The
@@ -75,17 +88,28 @@ impl Config {
         self.set_path("cert_file", cert.as_ref()).set_path("key_file", key.as_ref())
     }
 
+    /// Accepts any certificate of a server. Use it only for tests: an attacker on the network can then read and change all
+    /// traffic, with the credentials.
+    pub fn insecure_skip_verify(mut self, on: bool) -> Config {
+        self.raw.set_insecure_skip_verify(on);
+        self
+    }
+
+    /// Lets a call that no endpoint has taken try again until its deadline, as when the program starts before etcd.
+    pub fn wait_for_ready(mut self, on: bool) -> Config {
+        self.raw.waits_for_ready = on;
+        self
+    }
+
     /// Limits each call that has neither a timeout nor a context. Zero means no limit. Default: 5 seconds.
     pub fn request_timeout(mut self, timeout: Duration) -> Config {
-        self.raw.request_timeout = to_limit(timeout);
-        self.raw.given.record("request_timeout", None);
+        self.raw.set_request_timeout(to_limit(timeout));
         self
     }
 
     /// Limits the opening of a connection, with name resolution and TLS. Zero means no limit. Default: 30 seconds.
     pub fn connect_timeout(mut self, timeout: Duration) -> Config {
-        self.raw.connect_timeout = to_limit(timeout);
-        self.raw.given.record("connect_timeout", None);
+        self.raw.set_connect_timeout(to_limit(timeout));
         self
     }
 
@@ -108,6 +132,48 @@ impl Config {
     pub fn log(mut self, level: Level, log: impl Fn(Level, &str) + Send + Sync + 'static) -> Config {
         self.raw.log = Log::new(level, Arc::new(move |level, message| callback::inside(|| log(level, message))));
         self
+    }
+
+    /// Selects the words in which the log gives advice.
+    pub fn log_wording(mut self, wording: Wording) -> Config {
+        self.raw.log_language = wording.language();
+        self
+    }
+
+    /// Runs `before` ahead of each call that sends requests, and the function that it returns after the call, with its
+    /// error. Both run on the program's threads, and cannot wait for a call. A panic in either poisons the client.
+    ///
+    /// ```
+    /// use std::time::Instant;
+    /// use etcd_client::{CallInfo, Config, Error};
+    ///
+    /// let config = Config::new().hook(|_| {
+    ///     let started = Instant::now();
+    ///     move |call: &CallInfo, error: Option<&Error>| {
+    ///         println!("{} took {:?}: {error:?}", call.operation(), started.elapsed());
+    ///     }
+    /// });
+    /// ```
+    pub fn hook<A>(mut self, before: impl Fn(&CallInfo) -> A + Send + Sync + 'static) -> Config
+    where
+        A: FnOnce(&CallInfo, Option<&Error>) + Send + 'static,
+    {
+        self.raw.hook = Some(hook::of(before));
+        self
+    }
+
+    /// Reports a refused value now, and not only when the client is made.
+    ///
+    /// # Errors
+    ///
+    /// The first value that was refused.
+    pub fn check(&self) -> super::Result<()> {
+        self.refusal.check().map_err(Error)
+    }
+
+    /// The settings that a client would have, as lines of `name = value`. A secret appears as `***`.
+    pub fn describe(&self) -> String {
+        settings::describe(&self.raw)
     }
 
     pub(super) fn into_raw(self) -> Result<RawConfig> {
@@ -135,6 +201,6 @@ impl Default for Config {
 impl fmt::Debug for Config {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str("Config ")?;
-        formatter.debug_set().entries(settings::describe(&self.raw).lines()).finish()
+        formatter.debug_set().entries(self.describe().lines()).finish()
     }
 }

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use super::api_code::ApiCode;
 use super::key_value::KeyValue;
 use crate::client::settings;
 use crate::cluster::retry::is_transient;
@@ -72,9 +73,9 @@ impl Error {
         Some(self.0.system_code()).filter(|code| *code != 0)
     }
 
-    /// The number of etcd's refusal. Those of the keys API are below 1000, and those of the v3 API above.
-    pub fn api_code(&self) -> Option<i32> {
-        Some(self.0.server()?.code).filter(|code| *code != 0)
+    /// Why etcd has refused the request.
+    pub fn api_code(&self) -> Option<ApiCode> {
+        Some(self.0.server()?.code).filter(|code| *code != 0).map(ApiCode::from)
     }
 
     /// etcd's own message, such as "Compare failed".
@@ -128,11 +129,40 @@ impl Error {
     pub fn is_transient(&self) -> bool {
         is_transient(&self.0)
     }
+
+    /// The line that the error displays as, with its advice in these words.
+    pub fn message_in(&self, wording: Wording) -> String {
+        wording.language().translate(&self.0.message_with_outcome()).into_owned()
+    }
+
+    pub(crate) fn into_raw(self) -> RawError {
+        self.0
+    }
+}
+
+/// The words in which errors and the log give advice.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub enum Wording {
+    /// The names of this crate, such as `Config::ca_file`.
+    #[default]
+    Rust,
+    /// The flags and commands of `etcdc`, such as `--cacert`.
+    Etcdc,
+}
+
+impl Wording {
+    pub(super) fn language(self) -> Language {
+        match self {
+            Wording::Rust => Language::Rust,
+            Wording::Etcdc => Language::Etcdc,
+        }
+    }
 }
 
 impl fmt::Display for Error {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str(&Language::Rust.translate(&self.0.message_with_outcome()))
+        formatter.write_str(&self.message_in(Wording::Rust))
     }
 }
 
@@ -163,6 +193,8 @@ pub enum ErrorKind {
     Forked,
     /// Another call of this kind is running on the same object.
     Busy,
+    /// A mirror has not got its first state yet.
+    NotReady,
     /// This version, server or system does not support it.
     Unsupported,
     /// The context was cancelled.
@@ -222,43 +254,42 @@ pub enum ErrorKind {
 }
 
 impl ErrorKind {
-    pub(crate) fn of(status: Status) -> ErrorKind {
-        match status {
-            Status::InvalidArgument => ErrorKind::InvalidArgument,
-            Status::Closed => ErrorKind::Closed,
-            Status::WouldDeadlock => ErrorKind::WouldDeadlock,
-            Status::Forked => ErrorKind::Forked,
-            Status::Busy => ErrorKind::Busy,
-            Status::Unsupported => ErrorKind::Unsupported,
-            Status::Canceled => ErrorKind::Canceled,
-            Status::DeadlineExceeded => ErrorKind::DeadlineExceeded,
-            Status::Cluster => ErrorKind::Cluster,
-            Status::NoEndpoints => ErrorKind::NoEndpoints,
-            Status::NoLeaderEndpoint => ErrorKind::NoLeaderEndpoint,
-            Status::ApiNotServed => ErrorKind::ApiNotServed,
-            Status::Connect => ErrorKind::Connect,
-            Status::Dns => ErrorKind::Dns,
-            Status::Tls => ErrorKind::Tls,
-            Status::Io => ErrorKind::Io,
-            Status::Timeout => ErrorKind::Timeout,
-            Status::HttpStatus => ErrorKind::HttpStatus,
-            Status::NoLeader => ErrorKind::NoLeader,
-            Status::TooManyRedirects => ErrorKind::TooManyRedirects,
-            Status::BadRedirect => ErrorKind::BadRedirect,
-            Status::Api => ErrorKind::Api,
-            Status::Auth => ErrorKind::Auth,
-            Status::Members => ErrorKind::Members,
-            Status::InvalidResponse => ErrorKind::InvalidResponse,
-            Status::EmptyBody => ErrorKind::EmptyBody,
-            Status::TooLarge => ErrorKind::TooLarge,
-            Status::Condition => ErrorKind::Condition,
-            Status::Locked => ErrorKind::Locked,
-            Status::LeaseLost => ErrorKind::LeaseLost,
-            Status::NoMemory => ErrorKind::NoMemory,
-            Status::Panic => ErrorKind::Panic,
-            Status::Internal => ErrorKind::Internal,
-            // Rust's types rule these out, except for a poll of a future that has completed.
-            Status::Ok | Status::AlreadyTaken | Status::NotReady => ErrorKind::Internal,
-        }
+    /// The name of its status in the C API, such as `ETCD_ERR_CLUSTER`, for output that programs read.
+    pub fn name(self) -> &'static str {
+        self.status().name().to_str().unwrap_or_default()
     }
+}
+
+/// Shows a short description.
+impl fmt::Display for ErrorKind {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(&self.status().text().to_string_lossy())
+    }
+}
+
+/// Ties each kind to the status of the same name.
+macro_rules! statuses {
+    ($($name:ident)*) => {
+        impl ErrorKind {
+            pub(crate) fn of(status: Status) -> ErrorKind {
+                match status {
+                    $(Status::$name => ErrorKind::$name,)*
+                    // Rust's types rule these out, except for a poll of a future that has completed.
+                    Status::Ok | Status::AlreadyTaken => ErrorKind::Internal,
+                }
+            }
+
+            fn status(self) -> Status {
+                match self {
+                    $(ErrorKind::$name => Status::$name,)*
+                }
+            }
+        }
+    };
+}
+
+statuses! {
+    InvalidArgument Closed WouldDeadlock Forked Busy NotReady Unsupported Canceled DeadlineExceeded Cluster NoEndpoints
+    NoLeaderEndpoint ApiNotServed Connect Dns Tls Io Timeout HttpStatus NoLeader TooManyRedirects BadRedirect Api Auth
+    Members InvalidResponse EmptyBody TooLarge Condition Locked LeaseLost NoMemory Panic Internal
 }

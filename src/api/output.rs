@@ -2,6 +2,7 @@
 
 use super::client::Client;
 use crate::common::error::Result;
+use crate::types::maintenance::ServerVersion;
 use crate::types::value::{self, Value};
 
 /// A type that a [`Call`](super::Call) can give. Only this crate implements it.
@@ -24,4 +25,24 @@ impl FromValue for () {
     fn from_value(_: Value, _: &Client) -> Result<()> {
         Ok(())
     }
+}
+
+/// Implements `FromValue` for types that are their own inner form.
+macro_rules! unchanged {
+    ($($type:ty => $convert:expr;)*) => {$(
+        impl FromValue for $type {
+            type Raw = $type;
+
+            fn from_value(value: Value, _: &Client) -> Result<$type> {
+                $convert(value)
+            }
+        }
+    )*};
+}
+
+unchanged! {
+    bool => Value::try_into;
+    String => Value::try_into;
+    Vec<String> => Value::try_into;
+    ServerVersion => Value::try_into;
 }

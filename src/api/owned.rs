@@ -11,6 +11,12 @@ pub(crate) struct Owned<T> {
     pub(crate) object: Arc<T>,
 }
 
+impl<T> Clone for Owned<T> {
+    fn clone(&self) -> Owned<T> {
+        Owned { client: self.client.clone(), object: self.object.clone() }
+    }
+}
+
 impl<T> Drop for Owned<T> {
     fn drop(&mut self) {
         if self.client.is_inherited() {

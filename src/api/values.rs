@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use crate::common::error::{Error, Result};
+use crate::common::memory;
 
 /// The first value that a builder has refused. The call that gets the builder reports it.
 #[derive(Debug, Clone, Default)]
@@ -32,4 +33,13 @@ pub(crate) fn to_i64(count: usize) -> i64 {
 /// A timeout of zero means no limit.
 pub(crate) fn to_limit(timeout: Duration) -> Option<Duration> {
     if timeout.is_zero() { None } else { Some(timeout) }
+}
+
+/// Copies a text for a call, which may outlive it.
+pub(crate) fn owned(text: &str) -> Result<String> {
+    memory::copy(text, "an argument")
+}
+
+pub(crate) fn texts(list: impl IntoIterator<Item: Into<String>>) -> Vec<String> {
+    list.into_iter().map(Into::into).collect()
 }

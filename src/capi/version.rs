@@ -2,24 +2,10 @@
 
 use std::ffi::{CStr, c_char};
 
+use crate::api::raw::BUILD_INFO;
+
 const VERSION: &CStr = match CStr::from_bytes_with_nul(concat!(env!("CARGO_PKG_VERSION"), "\0").as_bytes()) {
     Ok(version) => version,
-    Err(_) => c"",
-};
-
-const BUILD_INFO: &CStr = match CStr::from_bytes_with_nul(
-    concat!(
-        "libetcd_client ",
-        env!("CARGO_PKG_VERSION"),
-        "; target ",
-        env!("ETCD_BUILD_TARGET"),
-        "; protocols v2 and v3; tls rustls/ring; ",
-        env!("ETCD_BUILD_PROFILE"),
-        "\0"
-    )
-    .as_bytes(),
-) {
-    Ok(info) => info,
     Err(_) => c"",
 };
 

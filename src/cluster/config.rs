@@ -330,6 +330,35 @@ impl Config {
         }
     }
 
+    pub fn set_request_timeout(&mut self, timeout: Option<Duration>) {
+        self.request_timeout = timeout;
+        self.given.record("request_timeout", None);
+    }
+
+    pub fn set_connect_timeout(&mut self, timeout: Option<Duration>) {
+        self.connect_timeout = timeout;
+        self.given.record("connect_timeout", None);
+    }
+
+    pub fn set_insecure_skip_verify(&mut self, on: bool) {
+        let tls = if on { self.tls.chosen_by("insecure_skip_verify") } else { self.tls.chosen_by_program() };
+        tls.set_insecure_skip_verify(on);
+        self.given.record("insecure_skip_verify", None);
+    }
+
+    /// Replaces the whole client certificate. Without both files the client has none.
+    pub fn set_client_cert_files(&mut self, cert: Option<&str>, key: Option<&str>) -> Result<()> {
+        self.given.forget_certificate();
+        self.given.declines_certificate = cert.is_none() && key.is_none();
+        self.tls.set_client_cert_files(cert, key)
+    }
+
+    /// Replaces the whole client certificate.
+    pub fn set_client_cert_pem(&mut self, cert: &[u8], key: &[u8]) -> Result<()> {
+        self.given.forget_certificate();
+        self.tls.set_client_cert_pem(cert, key)
+    }
+
     /// None disables proxies. By default they come from the environment.
     pub fn set_proxy(&mut self, url: Option<&str>) -> Result<()> {
         self.proxy = ProxySetting::from_url(url)?;

@@ -128,7 +128,7 @@ const NAMES: &[[&str; Language::ALL.len()]] = &[
         "server_name=", "server_name:", "a host name in --endpoints", "the setting server_name"],
     ["etcd_config_set_insecure_skip_verify", "config::insecure_skip_verify", "Config.InsecureSkipVerify",
         "insecure_skip_verify=", "insecure_skip_verify:", "--insecure-skip-tls-verify",
-        "the setting insecure_skip_verify"],
+        "Config::insecure_skip_verify"],
     ["etcd_config_set_max_response_bytes", "config::max_response_bytes", "Config.MaxResponseBytes",
         "max_response_bytes=", "max_response_bytes:", "--max-recv-bytes of etcdc ctl",
         "the setting max_response_bytes"],
@@ -139,7 +139,7 @@ const NAMES: &[[&str; Language::ALL.len()]] = &[
     ["etcd_config_names", "config::names", "SettingNames", "setting_names()", "EtcdClient.setting_names", "--help",
         "docs/guide/settings.md"],
     ["etcd_discover_srv_at", "discover_srv_at", "the nameServers of DiscoverSRV",
-        "name_servers=", "name_servers:", "/etc/resolv.conf", "discover_srv_at"],
+        "name_servers=", "name_servers:", "/etc/resolv.conf", "Discovery::name_servers"],
     // Settings by name, for which etcdc has flags.
     ["ca_file", "ca_file", "ca_file", "ca_file", "ca_file", "--cacert", "ca_file"],
     ["ca_pem", "ca_pem", "ca_pem", "ca_pem", "ca_pem", "a file for --cacert", "ca_pem"],

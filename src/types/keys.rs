@@ -11,11 +11,15 @@ use crate::common::memory;
 /// Names `prev_value` in out-of-memory errors.
 pub const PREV_VALUE_LABEL: &str = "a value to compare with";
 
+/// Whether a key must exist before it is set.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum PrevExist {
+    /// The key may exist or not.
     #[default]
     Ignore,
+    /// The key must exist.
     Exist,
+    /// The key must not exist.
     NoExist,
 }
 

@@ -47,10 +47,14 @@ pub enum Downgrade {
     Cancel,
 }
 
+/// The versions of a server and its cluster.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct ServerVersion {
+    /// The release of the server, such as "3.6.4".
     pub server: String,
-    /// "not_decided" while a cluster starts.
+    /// The version of the cluster, such as "3.6.0", or "not_decided" while it starts. It is empty for an etcd before 3.6
+    /// whose client port serves only gRPC.
     pub cluster: String,
 }
 

@@ -34,7 +34,10 @@ pub(crate) unsafe fn blocking<H: Owner, T: Output>(
     prepare: impl FnOnce(&H::Value) -> Result<Call<T>>,
     put: impl FnOnce(T::Raw, Finished<'_>) -> Result<()>,
 ) -> etcd_status {
-    direct(owner, context, error, |value, context| prepare(value)?.wait_raw(context, put))
+    guard::fallible(error, || {
+        let (call, context) = prepared(owner, context, prepare)?;
+        call.wait_raw(context.as_ref(), put)
+    })
 }
 
 /// Starts an asynchronous call. Invalid arguments are also reported through the future.
@@ -43,7 +46,33 @@ pub(crate) unsafe fn future<H: Owner, T: Output>(
     context: *const etcd_context,
     prepare: impl FnOnce(&H::Value) -> Result<Call<T>>,
 ) -> *mut etcd_future {
-    give_future(Call::<T>::kind(), || enter(owner, context, |value, context| prepare(value)?.start_raw(context)))
+    give_future(Call::<T>::kind(), || {
+        let (call, context) = prepared(owner, context, prepare)?;
+        call.start_raw(context.as_ref())
+    })
+}
+
+/// Starts the wait for a watcher's next item, which is no `Call` here because that would cost an allocation.
+pub(crate) unsafe fn next_future<H: Owner>(
+    kind: Kind,
+    owner: *mut H,
+    context: *const etcd_context,
+    start: impl FnOnce(&H::Value, Option<&Context>) -> Result<FutureHandle>,
+) -> *mut etcd_future {
+    give_future(kind, || enter(owner, context, start))
+}
+
+/// The `Call` checks for a fork and a panic itself, and keeps the client alive.
+unsafe fn prepared<H: Owner, T: Output>(
+    owner: *mut H,
+    context: *const etcd_context,
+    prepare: impl FnOnce(&H::Value) -> Result<Call<T>>,
+) -> Result<(Call<T>, Option<Context>)> {
+    let value = guard::required(H::NAME, owner.cast_const())?;
+    let context = guard::optional("context", context)?.cloned();
+    // A client that is unusable is reported before an argument that is.
+    let call = prepare(value).or_else(|error| H::client(value).call(|_| Err(error)))?;
+    Ok((call, context))
 }
 
 /// Runs a function that is no `Call`. Another thread may free the handle once `body` blocks, so that clones what it needs.

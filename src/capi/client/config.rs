@@ -2,16 +2,15 @@
 
 use std::ffi::{c_char, c_int};
 
+use crate::api::Protocol;
+use crate::api::raw::{
+    ClusterId, Config, Error, Namespace, ReceiptPrefix, Result, SelectionMode, Setting, timeout_from_ms,
+};
 use crate::capi::border::guard;
 use crate::capi::border::guard::change;
 use crate::capi::status::etcd_status;
-use crate::cluster::config;
-use crate::cluster::config::{Config, Protocol, SelectionMode, Setting};
-use crate::common::error::{Error, Result};
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, strings};
-use crate::net::cluster_id::ClusterId;
-use crate::types::kv::range::{Namespace, ReceiptPrefix};
 
 /// A client configuration. Use it from one thread at a time. etcd_client_new copies it, so the caller always frees it.
 pub struct etcd_config {
@@ -151,8 +150,7 @@ pub unsafe extern "C" fn etcd_config_set_token(config: *mut etcd_config, token: 
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_request_timeout_ms(config: *mut etcd_config, ms: i64) -> etcd_status {
     change(config, |config| {
-        config.request_timeout = config::timeout_from_ms("ms", ms)?;
-        config.given.record("request_timeout", None);
+        config.set_request_timeout(timeout_from_ms("ms", ms)?);
         Ok(())
     })
 }
@@ -172,7 +170,7 @@ pub unsafe extern "C" fn etcd_config_set_request_timeout_ms(config: *mut etcd_co
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is negative.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_header_timeout_ms(config: *mut etcd_config, ms: i64) -> etcd_status {
-    change(config, |config| config::timeout_from_ms("ms", ms).map(|timeout| config.header_timeout = timeout))
+    change(config, |config| timeout_from_ms("ms", ms).map(|timeout| config.header_timeout = timeout))
 }
 
 /// Sets the timeout for establishing a connection, in milliseconds, including name resolution, proxy, TLS and the
@@ -183,8 +181,7 @@ pub unsafe extern "C" fn etcd_config_set_header_timeout_ms(config: *mut etcd_con
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_connect_timeout_ms(config: *mut etcd_config, ms: i64) -> etcd_status {
     change(config, |config| {
-        config.connect_timeout = config::timeout_from_ms("ms", ms)?;
-        config.given.record("connect_timeout", None);
+        config.set_connect_timeout(timeout_from_ms("ms", ms)?);
         Ok(())
     })
 }

@@ -4,15 +4,13 @@ use std::ffi::{c_char, c_void};
 use std::sync::Arc;
 
 use super::config::etcd_config;
+use crate::api::raw::{Address, Dial, DialFailure, Dialed, one_line};
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::guard;
 use crate::capi::border::queue::{UserData, etcd_drop_fn};
 use crate::capi::status::etcd_status;
-use crate::common::error;
 use crate::ffi::handle::Object;
 use crate::ffi::{handle, panics, socket, strings};
-use crate::net::dialer::{Dial, DialFailure, Dialed};
-use crate::net::url::Address;
 
 const MESSAGE_SIZE: usize = 1024;
 
@@ -109,6 +107,6 @@ fn failure(message: &[u8]) -> String {
     let text = String::from_utf8_lossy(message.split(|byte| *byte == 0).next().unwrap_or_default());
     match text.trim() {
         "" => "the dialer failed without a message".to_owned(),
-        text => format!("the dialer failed: {}", error::one_line(text)),
+        text => format!("the dialer failed: {}", one_line(text)),
     }
 }

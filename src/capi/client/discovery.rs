@@ -3,15 +3,14 @@
 use std::ffi::c_char;
 use std::ptr;
 
+use crate::api::raw::Result;
+use crate::api::{self, Context, Discovery};
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::strings::etcd_strings;
 use crate::capi::border::{guard, strings as string_list};
 use crate::capi::status::etcd_status;
-use crate::client::discovery;
-use crate::common::error::Result;
 use crate::ffi::{handle, out, strings};
-use crate::net::dns::name_servers::NameServers;
 
 /// Looks up endpoints in the SRV records of `domain`, for use with etcd_config_add_endpoint or
 /// etcd_client_set_endpoints. The caller frees the list. A NULL context means a timeout of 5 seconds and no
@@ -37,7 +36,7 @@ pub unsafe extern "C" fn etcd_discover_srv(
     endpoints: *mut *mut etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    discover(context, NameServers::from_system, domain, service_name, endpoints, error)
+    discover(context, || Ok(Discovery::new()), domain, service_name, endpoints, error)
 }
 
 /// Like etcd_discover_srv, but queries the given name servers instead of the system's, in order, until one responds.
@@ -57,16 +56,13 @@ pub unsafe extern "C" fn etcd_discover_srv_at(
     endpoints: *mut *mut etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let servers = || {
-        let list = guard::required("name_servers", name_servers)?;
-        NameServers::from_addresses(list.iter().map(|server| server.to_str().unwrap_or_default()))
-    };
-    discover(context, servers, domain, service_name, endpoints, error)
+    let new = || Ok(Discovery::new().name_servers(string_list::texts("name_servers", name_servers)?));
+    discover(context, new, domain, service_name, endpoints, error)
 }
 
 unsafe fn discover(
     context: *const etcd_context,
-    servers: impl FnOnce() -> Result<NameServers>,
+    new: impl FnOnce() -> Result<Discovery>,
     domain: *const c_char,
     service_name: *const c_char,
     endpoints: *mut *mut etcd_strings,
@@ -75,11 +71,15 @@ unsafe fn discover(
     out::put(endpoints, ptr::null_mut());
     let body = || {
         guard::present("endpoints", endpoints)?;
-        let servers = servers()?;
-        let context = guard::optional("context", context)?;
+        let mut discovery = new()?;
+        if let Some(context) = guard::optional("context", context)? {
+            discovery = discovery.context(&Context(context.clone()));
+        }
         let domain = strings::text("domain", domain)?;
-        let service_name = strings::optional_text("service_name", service_name)?;
-        let found = discovery::discover(servers, domain, service_name, context)?;
+        if let Some(name) = strings::optional_text("service_name", service_name)? {
+            discovery = discovery.service_name(name);
+        }
+        let found = discovery.lookup(domain).map_err(api::Error::into_raw)?;
         let list = string_list::c_strings(&found)?;
         out::put(endpoints, handle::give(list));
         Ok(())

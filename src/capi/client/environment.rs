@@ -5,12 +5,11 @@ use std::ptr;
 
 use super::config::etcd_config;
 use super::{etcd_client, put_client};
+use crate::api::raw::{Config, environment};
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::strings::etcd_strings;
 use crate::capi::border::{guard, strings as string_list};
 use crate::capi::status::etcd_status;
-use crate::client::environment;
-use crate::cluster::config::Config;
 use crate::ffi::{out, strings};
 
 /// Applies the environment variables with which etcdctl connects. Each replaces its setting, but a CA is added. One that

@@ -1,24 +1,20 @@
 //! The hook around each call, and what it can read and set.
 
-use std::cell::Cell;
 use std::ffi::{c_char, c_int, c_void};
 use std::ptr;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use super::config::etcd_config;
+use crate::api::raw::{Error, Hook, Status, invoke_hook, unless_nested};
 use crate::capi::border::call_view::{CallEnd, CallView, etcd_call};
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
 use crate::capi::border::guard;
 use crate::capi::border::queue::{UserData, etcd_drop_fn};
 use crate::capi::status::etcd_status;
-use crate::cluster::trace::{AfterCall, Hook, Trace};
-use crate::common::error::Error;
-use crate::common::status::Status;
 use crate::ffi::handle::Object;
 use crate::ffi::{handle, strings};
-use crate::rt::callback;
 
 /// Runs before or after a call. It may start asynchronous calls, which get no hook. Blocking calls return
 /// ETCD_ERR_WOULD_DEADLOCK. It must not throw or longjmp.
@@ -48,16 +44,8 @@ pub unsafe extern "C" fn etcd_config_set_hook(
     guard::set(config, |config| config.hook = before.or(after).map(|_| hook(before, after, user_data)))
 }
 
-thread_local! {
-    static IS_IN_HOOK: Cell<bool> = const { Cell::new(false) };
-}
-
 fn hook(before: etcd_hook_fn, after: etcd_hook_fn, user_data: Arc<UserData>) -> Hook {
-    Arc::new(move |trace: &Arc<Trace>| -> AfterCall {
-        // A hook that makes a call would otherwise call itself for ever.
-        if IS_IN_HOOK.get() {
-            return Box::new(|_| ());
-        }
+    unless_nested(move |trace| {
         let call = CallView::of(trace.clone());
         let user_data = user_data.clone();
         invoke(before, &user_data, &call);
@@ -70,10 +58,8 @@ fn hook(before: etcd_hook_fn, after: etcd_hook_fn, user_data: Arc<UserData>) -> 
 
 fn invoke(function: etcd_hook_fn, user_data: &UserData, call: &Object<CallView>) {
     let Some(function) = function else { return };
-    let was_in_hook = IS_IN_HOOK.replace(true);
     // SAFETY: the application registered the function with this user data, and the object outlives the call.
-    callback::inside(|| unsafe { function(user_data.pointer(), handle::inside::<etcd_call>(call).cast_mut()) });
-    IS_IN_HOOK.set(was_in_hook);
+    invoke_hook(|| unsafe { function(user_data.pointer(), handle::inside::<etcd_call>(call).cast_mut()) });
 }
 
 /// Makes the futures of a client lazy if `on` is nonzero. This is for a language whose code must not run inside a

@@ -6,20 +6,16 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use super::config::etcd_config;
+use crate::api::LogLevel as Level;
+use crate::api::raw::callback::target::HostQueue;
+use crate::api::raw::faults::Site;
+use crate::api::raw::{Config, Error, Language, Log, Sink, callback, faults};
 use crate::capi::border::error::etcd_language;
 use crate::capi::border::guard::change;
 use crate::capi::border::queue;
 use crate::capi::border::queue::{UserData, etcd_drop_fn, etcd_queue};
 use crate::capi::status::etcd_status;
-use crate::cluster::config::Config;
-use crate::common::error::Error;
-use crate::common::faults;
-use crate::common::faults::Site;
-use crate::common::language::Language;
-use crate::common::log::{Level, Log, Sink};
 use crate::ffi::{process, strings};
-use crate::rt::callback;
-use crate::rt::callback::target::HostQueue;
 
 /// An application that does not poll must not run out of memory by its log.
 const MAX_QUEUED: usize = 1000;

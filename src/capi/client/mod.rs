@@ -27,14 +27,10 @@ use super::border::future::etcd_future;
 use super::border::strings::etcd_strings;
 use super::border::{call, guard, strings as string_list};
 use super::status::etcd_status;
-use crate::api::Client;
-use crate::client::call::Call;
-use crate::client::dispatcher::Dispatcher;
-use crate::cluster::config::{Config, Protocol, timeout_from_ms};
-use crate::common::error::Result;
+use crate::api::raw::{Config, Result, to_ms};
+use crate::api::{self, Client, Protocol};
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, strings};
-use crate::types::lease::to_ms;
 
 /// A client for one etcd cluster. May be used from many threads at once. Calls in flight keep it alive.
 pub struct etcd_client {
@@ -128,7 +124,7 @@ pub unsafe extern "C" fn etcd_client_close(
 ) -> etcd_status {
     let close = || {
         let client = guard::required("client", client.cast_const())?.clone();
-        client.call_even_if_poisoned(|client| client.close(timeout_from_ms("timeout_ms", timeout_ms)?))
+        client.close_within_ms(timeout_ms)
     };
     guard::fallible(error, close)
 }
@@ -146,9 +142,9 @@ pub unsafe extern "C" fn etcd_client_endpoints(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(endpoints, ptr::null_mut());
-    call::with(client, ptr::null(), error, |owner, _| {
+    call::direct(client, ptr::null(), error, |client, _| {
         guard::present("endpoints", endpoints)?;
-        string_list::put(endpoints, &owner.core().endpoints())
+        string_list::put(endpoints, &client.endpoints().map_err(api::Error::into_raw)?)
     })
 }
 
@@ -168,8 +164,8 @@ pub unsafe extern "C" fn etcd_client_set_endpoints(
     endpoints: *const etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::with(client, ptr::null(), error, |owner, _| {
-        owner.core().set_endpoints(string_list::texts("endpoints", endpoints)?.into_iter())
+    call::direct(client, ptr::null(), error, |client, _| {
+        client.set_endpoints(string_list::owned("endpoints", endpoints)?).map_err(api::Error::into_raw)
     })
 }
 
@@ -188,10 +184,10 @@ pub unsafe extern "C" fn etcd_client_set_credentials(
     password: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::with(client, ptr::null(), error, |owner, _| {
+    call::direct(client, ptr::null(), error, |client, _| {
         let username = strings::optional_text("username", username)?.unwrap_or_default();
         let password = strings::optional_text("password", password)?.unwrap_or_default();
-        owner.core().set_credentials(username, password)
+        client.set_credentials(username, password).map_err(api::Error::into_raw)
     })
 }
 
@@ -208,8 +204,8 @@ pub unsafe extern "C" fn etcd_client_set_token(
     token: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::with(client, ptr::null(), error, |owner, _| {
-        owner.core().set_token(strings::optional_text("token", token)?.unwrap_or_default())
+    call::direct(client, ptr::null(), error, |client, _| {
+        client.set_token(strings::optional_text("token", token)?.unwrap_or_default()).map_err(api::Error::into_raw)
     })
 }
 
@@ -227,9 +223,9 @@ pub unsafe extern "C" fn etcd_client_set_header(
     value: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::with(client, ptr::null(), error, |owner, _| {
-        let value = strings::optional_text("value", value)?.filter(|value| !value.is_empty());
-        owner.core().set_header(strings::text("name", name)?, value)
+    call::direct(client, ptr::null(), error, |client, _| {
+        let value = strings::optional_text("value", value)?.unwrap_or_default();
+        client.set_header(strings::text("name", name)?, value).map_err(api::Error::into_raw)
     })
 }
 
@@ -237,7 +233,7 @@ pub unsafe extern "C" fn etcd_client_set_header(
 /// none, and if client is NULL. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_request_timeout_ms(client: *const etcd_client) -> i64 {
-    handle::borrow(client).and_then(|owner| owner.core().cluster.config.request_timeout).map_or(0, to_ms)
+    handle::borrow(client).and_then(Client::request_timeout).map_or(0, to_ms)
 }
 
 /// Returns the API that the client uses: ETCD_PROTOCOL_V2 or ETCD_PROTOCOL_V3. Returns ETCD_PROTOCOL_AUTO until a call
@@ -245,8 +241,8 @@ pub unsafe extern "C" fn etcd_client_request_timeout_ms(client: *const etcd_clie
 /// changes. Sends no request. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_protocol(client: *const etcd_client) -> etcd_protocol {
-    let Some(owner) = handle::borrow(client) else { return ETCD_PROTOCOL_AUTO };
-    match owner.core().protocol() {
+    let Some(client) = handle::borrow(client) else { return ETCD_PROTOCOL_AUTO };
+    match client.protocol() {
         Protocol::Auto => ETCD_PROTOCOL_AUTO,
         Protocol::V2 => ETCD_PROTOCOL_V2,
         Protocol::V3 => ETCD_PROTOCOL_V3,
@@ -279,7 +275,7 @@ pub unsafe extern "C" fn etcd_client_sync(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(c"client_sync", client, context, error, |_| Ok(Call::read(Dispatcher::sync)), call::no_value)
+    call::blocking(client, context, error, |client| Ok(client.sync()), call::no_value)
 }
 
 /// Starts etcd_client_sync asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -288,7 +284,7 @@ pub unsafe extern "C" fn etcd_client_sync_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(c"client_sync", client, context, |_| Ok(Call::read(Dispatcher::sync)))
+    call::future(client, context, |client| Ok(client.sync()))
 }
 
 /// Syncs immediately and then every `interval_ms` milliseconds on the calling thread, like the Go client's AutoSync. It
@@ -308,7 +304,7 @@ pub unsafe extern "C" fn etcd_client_auto_sync(
     interval_ms: i64,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::with(client, context, error, |owner, context| owner.core().auto_sync(context, interval_ms))
+    call::direct(client, context, error, |client, context| client.auto_sync(context, interval_ms))
 }
 
 /// Syncs immediately and then every `interval_ms` milliseconds on the background thread, until
@@ -325,7 +321,7 @@ pub unsafe extern "C" fn etcd_client_start_auto_sync(
     interval_ms: i64,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::with(client, ptr::null(), error, |owner, _| owner.core().start_auto_sync(interval_ms))
+    call::direct(client, ptr::null(), error, |client, _| client.start_auto_sync_ms(interval_ms))
 }
 
 /// Stops the background auto-sync, if one is running. A sync in progress is abandoned, and none starts after this call
@@ -335,8 +331,7 @@ pub unsafe extern "C" fn etcd_client_start_auto_sync(
 /// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_stop_auto_sync(client: *mut etcd_client) -> etcd_status {
-    call::with(client, ptr::null(), ptr::null_mut(), |owner, _| {
-        owner.core().stop_auto_sync();
-        Ok(())
+    call::direct(client, ptr::null(), ptr::null_mut(), |client, _| {
+        client.stop_auto_sync().map_err(api::Error::into_raw)
     })
 }

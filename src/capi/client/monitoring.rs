@@ -5,21 +5,16 @@ use std::ffi::{CString, c_char, c_void};
 use std::ptr;
 
 use super::etcd_client;
+use crate::api::raw::{Error, Kind, Result, callback};
+use crate::api::{self, Client, ServerVersion};
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::{ErrorText, etcd_error};
 use crate::capi::border::future::etcd_future;
 use crate::capi::border::queue::{UserData, etcd_drop_fn, etcd_queue};
 use crate::capi::border::{call, future, guard, queue};
 use crate::capi::status::etcd_status;
-use crate::client::call::Call;
-use crate::client::dispatcher::Dispatcher;
-use crate::common::error::{Error, Result};
 use crate::ffi::handle::{Handle, Object};
 use crate::ffi::{handle, out, strings};
-use crate::rt::callback;
-use crate::rt::callback::target::CallbackTarget;
-use crate::types::maintenance::ServerVersion;
-use crate::types::value::Kind;
 
 /// The versions of a server and its cluster. Immutable: any number of threads may read it.
 pub struct etcd_server_version {
@@ -59,8 +54,11 @@ pub unsafe extern "C" fn etcd_client_version(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(version, ptr::null_mut());
-    let prepare = |_| guard::present("version", version).map(|()| Call::read(Dispatcher::version));
-    call::run(c"client_version", client, context, error, prepare, |reported, _| put_version(version, &reported))
+    let prepare = |client: &Client| {
+        guard::present("version", version)?;
+        Ok(client.version())
+    };
+    call::blocking(client, context, error, prepare, |reported, _| put_version(version, &reported))
 }
 
 /// Starts etcd_client_version asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_version.
@@ -69,7 +67,7 @@ pub unsafe extern "C" fn etcd_client_version_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(c"client_version", client, context, |_| Ok(Call::read(Dispatcher::version)))
+    call::future(client, context, |client| Ok(client.version()))
 }
 
 /// Like etcd_future_take_response, for etcd_client_version_async. `version` may be NULL. The caller frees it with
@@ -106,11 +104,6 @@ pub unsafe extern "C" fn etcd_server_version_free(v: *mut etcd_server_version) {
     guard::free(v)
 }
 
-unsafe fn health(endpoint: *const c_char) -> Result<Call<bool>> {
-    let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
-    Ok(Call::read(|dispatcher| dispatcher.health(endpoint)))
-}
-
 /// Reports whether a member has a leader and can commit, according to its /health. `endpoint` is the URL of the member
 /// to check, or NULL for the first endpoint that responds. The URL need not be one of the client's endpoints, but only
 /// those receive the client's user name and password. This call blocks.
@@ -137,8 +130,11 @@ pub unsafe extern "C" fn etcd_client_health(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(healthy, false);
-    let prepare = |_| guard::present("healthy", healthy).and_then(|()| health(endpoint));
-    call::run(c"client_health", client, context, error, prepare, |flag, _| out::put_with(healthy, || Ok(flag)))
+    let prepare = |client: &Client| {
+        guard::present("healthy", healthy)?;
+        Ok(client.health(strings::optional_text("endpoint", endpoint)?))
+    };
+    call::blocking(client, context, error, prepare, |flag, _| out::put_with(healthy, || Ok(flag)))
 }
 
 /// Starts etcd_client_health asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_bool.
@@ -148,7 +144,7 @@ pub unsafe extern "C" fn etcd_client_health_async(
     context: *const etcd_context,
     endpoint: *const c_char,
 ) -> *mut etcd_future {
-    call::start(c"client_health", client, context, |_| health(endpoint))
+    call::future(client, context, |client| Ok(client.health(strings::optional_text("endpoint", endpoint)?)))
 }
 
 /// Like etcd_future_take_response, for etcd_auth_status_async and etcd_client_health_async. `value` may be NULL, and is
@@ -174,11 +170,6 @@ unsafe fn put_text(output: *mut *mut c_char, len: *mut usize, text: &str) -> Res
     })
 }
 
-unsafe fn stats(kind: *const c_char) -> Result<Call<String>> {
-    let kind = strings::owned_text("kind", kind)?;
-    Ok(Call::read(|dispatcher| dispatcher.stats(kind)))
-}
-
 /// Gets the statistics of /v2/stats as the server's unmodified JSON. `kind` is "self" (the responding member), "store"
 /// (its operations) or "leader" (the progress of the followers). For "leader", the call locates the leader among the
 /// endpoints. The caller frees the text with etcd_string_free. If `len` is not NULL, it receives the length without the
@@ -201,8 +192,11 @@ pub unsafe extern "C" fn etcd_client_stats(
 ) -> etcd_status {
     out::put(json, ptr::null_mut());
     out::put(len, 0);
-    let prepare = |_| guard::present("json", json).and_then(|()| stats(kind));
-    call::run(c"client_stats", client, context, error, prepare, |text, _| put_text(json, len, &text))
+    let prepare = |client: &Client| {
+        guard::present("json", json)?;
+        Ok(client.stats(strings::text("kind", kind)?))
+    };
+    call::blocking(client, context, error, prepare, |text, _| put_text(json, len, &text))
 }
 
 /// Starts etcd_client_stats asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_string.
@@ -212,7 +206,7 @@ pub unsafe extern "C" fn etcd_client_stats_async(
     context: *const etcd_context,
     kind: *const c_char,
 ) -> *mut etcd_future {
-    call::start(c"client_stats", client, context, |_| stats(kind))
+    call::future(client, context, |client| Ok(client.stats(strings::text("kind", kind)?)))
 }
 
 /// Like etcd_future_take_response, for etcd_client_stats_async and etcd_maintenance_downgrade_async. The caller frees
@@ -260,9 +254,9 @@ pub unsafe extern "C" fn etcd_client_metrics(
 ) -> etcd_status {
     out::put(text, ptr::null_mut());
     out::put(len, 0);
-    call::with(client, ptr::null(), error, |owner, _| {
-        let page =
-            owner.core().metrics().to_text(strings::optional_text("prefix", prefix)?.unwrap_or("etcd_client"))?;
+    call::direct(client, ptr::null(), error, |client, _| {
+        let prefix = strings::optional_text("prefix", prefix)?.unwrap_or("etcd_client");
+        let page = client.metrics(prefix).map_err(api::Error::into_raw)?;
         out::put(len, page.len());
         if !text.is_null() {
             out::put(text, strings::give(strings::c_string(&page)));
@@ -298,15 +292,15 @@ pub unsafe extern "C" fn etcd_client_on_reachability(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     let user_data = UserData::new(user_data, drop);
-    call::with(client, context, error, |owner, context| {
+    call::direct(client, context, error, |client, context| {
         let function = r#fn.ok_or_else(|| Error::invalid_argument("fn", "is NULL"))?;
-        let target = CallbackTarget::new(queue::optional(queue)?, owner.core().callbacks().clone());
+        let queue = queue::optional(queue)?;
         let on_change = Box::new(move |failure: Option<Error>| {
             let failure = failure.map(|error| Object::borrowed::<etcd_error>(ErrorText::new(error)));
             let reason = failure.as_ref().map_or(ptr::null(), handle::inside::<etcd_error>);
             // SAFETY: the application registered the function with this user data, and the reason outlives the call.
             callback::call(|| unsafe { function(user_data.pointer(), reason.is_null(), reason) });
         });
-        owner.core().monitor_reachability(context, interval_ms, target, on_change)
+        client.monitor_reachability(context, interval_ms, queue, on_change)
     })
 }

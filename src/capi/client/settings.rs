@@ -4,11 +4,11 @@ use std::ffi::c_char;
 use std::ptr;
 
 use super::config::etcd_config;
+use crate::api::raw::settings::{self, overrides};
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::strings::etcd_strings;
 use crate::capi::border::{guard, strings as string_list};
 use crate::capi::status::etcd_status;
-use crate::client::settings::{self, overrides};
 use crate::ffi::{out, strings};
 
 /// Sets a setting by its name, from text, as a configuration file has it: "request_timeout" and "3s". value_len may be

@@ -3,9 +3,9 @@
 use std::ffi::{c_char, c_int};
 
 use super::config::{change_critical, etcd_config};
-use crate::capi::border::guard::change;
+use crate::api::raw::{Config, Setting};
+use crate::capi::border::guard::{self, change};
 use crate::capi::status::etcd_status;
-use crate::cluster::config::{Config, Setting};
 use crate::ffi::strings;
 
 /// Trusts the certificate authorities in a PEM file. The file may also have a server's own certificate: exactly that one
@@ -70,10 +70,8 @@ pub unsafe extern "C" fn etcd_config_set_client_cert_files(
     key_path: *const c_char,
 ) -> etcd_status {
     let body = |config: &mut Config| {
-        let paths = (strings::optional_text("cert_path", cert_path)?, strings::optional_text("key_path", key_path)?);
-        config.given.forget_certificate();
-        config.given.declines_certificate = paths == (None, None);
-        config.tls.set_client_cert_files(paths.0, paths.1)
+        let cert_path = strings::optional_text("cert_path", cert_path)?;
+        config.set_client_cert_files(cert_path, strings::optional_text("key_path", key_path)?)
     };
     change_critical(config, Setting::ClientCertificate, body)
 }
@@ -94,9 +92,7 @@ pub unsafe extern "C" fn etcd_config_set_client_cert_pem(
     key_len: usize,
 ) -> etcd_status {
     let body = |config: &mut Config| {
-        let (cert, key) = (strings::bytes("cert", cert, cert_len)?, strings::bytes("key", key, key_len)?);
-        config.given.forget_certificate();
-        config.tls.set_client_cert_pem(cert, key)
+        config.set_client_cert_pem(strings::bytes("cert", cert, cert_len)?, strings::bytes("key", key, key_len)?)
     };
     change_critical(config, Setting::ClientCertificate, body)
 }
@@ -119,11 +115,5 @@ pub unsafe extern "C" fn etcd_config_set_server_name(config: *mut etcd_config, n
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_insecure_skip_verify(config: *mut etcd_config, on: c_int) -> etcd_status {
-    let body = |config: &mut Config| {
-        let tls = if on == 0 { config.tls.chosen_by_program() } else { config.tls.chosen_by("insecure_skip_verify") };
-        tls.set_insecure_skip_verify(on != 0);
-        config.given.record("insecure_skip_verify", None);
-        Ok(())
-    };
-    change(config, body)
+    guard::set(config, |config| config.set_insecure_skip_verify(on != 0))
 }

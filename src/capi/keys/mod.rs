@@ -1,6 +1,6 @@
 //! The calls of the keys API.
 //!
-//! Main types: `ResponseObject` (a response with handles for its nodes) and `WatcherHandle`.
+//! Main types: `ResponseObject` (a response with handles for its nodes) and `etcd_watcher`.
 //!
 //! Start reading at `etcd_keys_get`, which CONTRIBUTING.md follows to the socket. `options.rs` has the options of these
 //! calls, `response.rs` their results, and `watcher.rs` the watches.
@@ -9,7 +9,7 @@ pub mod options;
 pub mod response;
 pub mod watcher;
 
-use std::ffi::{CStr, c_char};
+use std::ffi::c_char;
 use std::ptr;
 
 use self::options::{etcd_create_in_order_options, etcd_delete_options, etcd_get_options, etcd_set_options};
@@ -20,34 +20,29 @@ use super::border::future::etcd_future;
 use super::border::{call, future, guard};
 use super::client::etcd_client;
 use super::status::etcd_status;
-use crate::api::raw::Finished;
-use crate::client::Client;
-use crate::client::call::Call;
-use crate::client::keys::KeysResult;
-use crate::common::error::Result;
+use crate::api::keys::{CreateInOrderOptions, DeleteOptions, GetOptions, Response, SetOptions};
+use crate::api::raw::{Kind, Result, Value};
+use crate::api::{Call, Client};
 use crate::ffi::{out, strings};
-use crate::recipes::keep_alive::KeepAlive;
-use crate::types::keys::{CreateInOrderOptions, DeleteOptions, GetOptions, Operation, PrevExist, SetOptions};
-use crate::types::value::{Kind, Value};
 
 /// Runs a blocking call of the keys API, and hands its response to C.
 unsafe fn run(
-    operation: &'static CStr,
     client: *mut etcd_client,
     context: *const etcd_context,
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
-    prepare: impl FnOnce(&Client) -> Result<Call<KeysResult>>,
+    prepare: impl FnOnce(&Client) -> Result<Call<Response>>,
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
-    let put = |result: KeysResult, finished: Finished<'_>| response::put(response, result.into_response()?, finished);
-    call::run(operation, client, context, error, |owner| prepare(owner.core()), put)
+    call::blocking(client, context, error, prepare, |result, finished| {
+        response::put(response, result.into_response()?, finished)
+    })
 }
 
-unsafe fn get(client: &Client, key: *const c_char, options: *const etcd_get_options) -> Result<Call<KeysResult>> {
-    let defaults = GetOptions::default();
+unsafe fn get(client: &Client, key: *const c_char, options: *const etcd_get_options) -> Result<Call<Response>> {
+    let defaults = GetOptions::new();
     let options = guard::optional("options", options)?.unwrap_or(&defaults);
-    client.keys_call(&Operation::Get { key: strings::text("key", key)?, options })
+    Ok(client.keys().get_with(strings::text("key", key)?, options))
 }
 
 /// Reads a key or lists a directory. `options` and `response` may be NULL. The caller frees the response with
@@ -77,7 +72,7 @@ pub unsafe extern "C" fn etcd_keys_get(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    run(c"keys_get", client, context, response, error, |client| get(client, key, options))
+    run(client, context, response, error, |client| get(client, key, options))
 }
 
 /// Starts etcd_keys_get asynchronously and returns a future immediately. Take the result with
@@ -98,19 +93,7 @@ pub unsafe extern "C" fn etcd_keys_get_async(
     key: *const c_char,
     options: *const etcd_get_options,
 ) -> *mut etcd_future {
-    call::start(c"keys_get", client, context, |owner| get(owner.core(), key, options))
-}
-
-unsafe fn set_with(
-    client: &Client,
-    key: *const c_char,
-    value: *const c_char,
-    value_len: usize,
-    options: &SetOptions,
-) -> Result<Call<KeysResult>> {
-    let key = strings::text("key", key)?;
-    let value = strings::bytes("value", value, value_len)?;
-    client.keys_call(&Operation::Set { key, value, options })
+    call::future(client, context, |client| get(client, key, options))
 }
 
 unsafe fn set(
@@ -119,10 +102,10 @@ unsafe fn set(
     value: *const c_char,
     value_len: usize,
     options: *const etcd_set_options,
-) -> Result<Call<KeysResult>> {
-    let defaults = SetOptions::default();
+) -> Result<Call<Response>> {
+    let defaults = SetOptions::new();
     let options = guard::optional("options", options)?.unwrap_or(&defaults);
-    set_with(client, key, value, value_len, options)
+    Ok(client.keys().set_with(strings::text("key", key)?, strings::bytes("value", value, value_len)?, options))
 }
 
 /// Sets a key to a value, or creates a directory, under the conditions in `options`. `value_len` is the length in
@@ -158,7 +141,7 @@ pub unsafe extern "C" fn etcd_keys_set(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    run(c"keys_set", client, context, response, error, |client| set(client, key, value, value_len, options))
+    run(client, context, response, error, |client| set(client, key, value, value_len, options))
 }
 
 /// Starts etcd_keys_set asynchronously; see etcd_keys_get_async. Calls in flight may be applied in any order. If the
@@ -172,7 +155,7 @@ pub unsafe extern "C" fn etcd_keys_set_async(
     value_len: usize,
     options: *const etcd_set_options,
 ) -> *mut etcd_future {
-    call::start(c"keys_set", client, context, |owner| set(owner.core(), key, value, value_len, options))
+    call::future(client, context, |client| set(client, key, value, value_len, options))
 }
 
 unsafe fn create(
@@ -180,9 +163,8 @@ unsafe fn create(
     key: *const c_char,
     value: *const c_char,
     value_len: usize,
-) -> Result<Call<KeysResult>> {
-    let options = SetOptions { prev_exist: PrevExist::NoExist, ..SetOptions::default() };
-    set_with(client, key, value, value_len, &options)
+) -> Result<Call<Response>> {
+    Ok(client.keys().create(strings::text("key", key)?, strings::bytes("value", value, value_len)?))
 }
 
 /// Creates a key, or fails with ETCD_API_NODE_EXIST if it exists. Equivalent to etcd_keys_set with ETCD_PREV_NO_EXIST.
@@ -199,7 +181,7 @@ pub unsafe extern "C" fn etcd_keys_create(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    run(c"keys_create", client, context, response, error, |client| create(client, key, value, value_len))
+    run(client, context, response, error, |client| create(client, key, value, value_len))
 }
 
 /// Starts etcd_keys_create asynchronously; see etcd_keys_get_async.
@@ -211,7 +193,7 @@ pub unsafe extern "C" fn etcd_keys_create_async(
     value: *const c_char,
     value_len: usize,
 ) -> *mut etcd_future {
-    call::start(c"keys_create", client, context, |owner| create(owner.core(), key, value, value_len))
+    call::future(client, context, |client| create(client, key, value, value_len))
 }
 
 unsafe fn update(
@@ -219,9 +201,8 @@ unsafe fn update(
     key: *const c_char,
     value: *const c_char,
     value_len: usize,
-) -> Result<Call<KeysResult>> {
-    let options = SetOptions { prev_exist: PrevExist::Exist, ..SetOptions::default() };
-    set_with(client, key, value, value_len, &options)
+) -> Result<Call<Response>> {
+    Ok(client.keys().update(strings::text("key", key)?, strings::bytes("value", value, value_len)?))
 }
 
 /// Updates a key, or fails with ETCD_API_KEY_NOT_FOUND if it does not exist. Removes the key's TTL. Equivalent to
@@ -239,7 +220,7 @@ pub unsafe extern "C" fn etcd_keys_update(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    run(c"keys_update", client, context, response, error, |client| update(client, key, value, value_len))
+    run(client, context, response, error, |client| update(client, key, value, value_len))
 }
 
 /// Starts etcd_keys_update asynchronously; see etcd_keys_get_async.
@@ -251,7 +232,7 @@ pub unsafe extern "C" fn etcd_keys_update_async(
     value: *const c_char,
     value_len: usize,
 ) -> *mut etcd_future {
-    call::start(c"keys_update", client, context, |owner| update(owner.core(), key, value, value_len))
+    call::future(client, context, |client| update(client, key, value, value_len))
 }
 
 unsafe fn create_in_order(
@@ -260,12 +241,11 @@ unsafe fn create_in_order(
     value: *const c_char,
     value_len: usize,
     options: *const etcd_create_in_order_options,
-) -> Result<Call<KeysResult>> {
-    let defaults = CreateInOrderOptions::default();
+) -> Result<Call<Response>> {
+    let defaults = CreateInOrderOptions::new();
     let options = guard::optional("options", options)?.unwrap_or(&defaults);
     let dir = strings::text("dir", dir)?;
-    let value = strings::bytes("value", value, value_len)?;
-    client.keys_call(&Operation::CreateInOrder { dir, value, options })
+    Ok(client.keys().create_in_order_with(dir, strings::bytes("value", value, value_len)?, options))
 }
 
 /// Creates a key below `dir`, named after the server's index so that names sort in creation order. The response's node
@@ -284,9 +264,7 @@ pub unsafe extern "C" fn etcd_keys_create_in_order(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    run(c"keys_create_in_order", client, context, response, error, |client| {
-        create_in_order(client, dir, value, value_len, options)
-    })
+    run(client, context, response, error, |client| create_in_order(client, dir, value, value_len, options))
 }
 
 /// Starts etcd_keys_create_in_order asynchronously; see etcd_keys_get_async.
@@ -299,15 +277,13 @@ pub unsafe extern "C" fn etcd_keys_create_in_order_async(
     value_len: usize,
     options: *const etcd_create_in_order_options,
 ) -> *mut etcd_future {
-    call::start(c"keys_create_in_order", client, context, |owner| {
-        create_in_order(owner.core(), dir, value, value_len, options)
-    })
+    call::future(client, context, |client| create_in_order(client, dir, value, value_len, options))
 }
 
-unsafe fn delete(client: &Client, key: *const c_char, options: *const etcd_delete_options) -> Result<Call<KeysResult>> {
-    let defaults = DeleteOptions::default();
+unsafe fn delete(client: &Client, key: *const c_char, options: *const etcd_delete_options) -> Result<Call<Response>> {
+    let defaults = DeleteOptions::new();
     let options = guard::optional("options", options)?.unwrap_or(&defaults);
-    client.keys_call(&Operation::Delete { key: strings::text("key", key)?, options })
+    Ok(client.keys().delete_with(strings::text("key", key)?, options))
 }
 
 /// Deletes a key, or a directory if `options` allow it. `options` may be NULL. The request is retried on another
@@ -327,7 +303,7 @@ pub unsafe extern "C" fn etcd_keys_delete(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    run(c"keys_delete", client, context, response, error, |client| delete(client, key, options))
+    run(client, context, response, error, |client| delete(client, key, options))
 }
 
 /// Starts etcd_keys_delete asynchronously; see etcd_keys_get_async.
@@ -338,7 +314,7 @@ pub unsafe extern "C" fn etcd_keys_delete_async(
     key: *const c_char,
     options: *const etcd_delete_options,
 ) -> *mut etcd_future {
-    call::start(c"keys_delete", client, context, |owner| delete(owner.core(), key, options))
+    call::future(client, context, |client| delete(client, key, options))
 }
 
 /// Takes the result of an asynchronous keys call or of etcd_watcher_next_async. `response` may be NULL; otherwise the
@@ -365,10 +341,16 @@ pub unsafe extern "C" fn etcd_future_take_response(
     })
 }
 
-unsafe fn keep_alive(key: *const c_char, prev_value: *const c_char, len: usize, ttl_ms: i64) -> Result<Call<()>> {
+unsafe fn keep_alive(
+    client: &Client,
+    key: *const c_char,
+    prev_value: *const c_char,
+    len: usize,
+    ttl_ms: i64,
+) -> Result<Call<()>> {
     let key = strings::text("key", key)?;
     let prev_value = strings::bytes("prev_value", prev_value, len)?;
-    KeepAlive::new(key, prev_value, ttl_ms).map(KeepAlive::into_call)
+    Ok(client.keys().keep_alive_ms(key, prev_value, ttl_ms))
 }
 
 /// Keeps an existing key alive, over v2 and v3: sets its TTL to `ttl_ms` milliseconds, rounded up to seconds, at once
@@ -402,12 +384,11 @@ pub unsafe extern "C" fn etcd_keys_keep_alive(
     ttl_ms: i64,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(
-        c"keys_keep_alive",
+    call::blocking(
         client,
         context,
         error,
-        |_| keep_alive(key, prev_value, prev_value_len, ttl_ms),
+        |client| keep_alive(client, key, prev_value, prev_value_len, ttl_ms),
         call::no_value,
     )
 }
@@ -424,5 +405,5 @@ pub unsafe extern "C" fn etcd_keys_keep_alive_async(
     prev_value_len: usize,
     ttl_ms: i64,
 ) -> *mut etcd_future {
-    call::start(c"keys_keep_alive", client, context, |_| keep_alive(key, prev_value, prev_value_len, ttl_ms))
+    call::future(client, context, |client| keep_alive(client, key, prev_value, prev_value_len, ttl_ms))
 }

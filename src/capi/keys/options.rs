@@ -2,15 +2,12 @@
 
 use std::ffi::{c_char, c_int};
 
+use crate::api::keys::{CreateInOrderOptions, DeleteOptions, GetOptions, PrevExist, SetOptions};
+use crate::api::raw::Error;
 use crate::capi::border::guard;
 use crate::capi::status::etcd_status;
-use crate::common::error::{Error, Result};
-use crate::common::memory;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, strings};
-use crate::types::keys::{
-    CreateInOrderOptions, DeleteOptions, GetOptions, PREV_VALUE_LABEL, PrevExist, SetOptions, Ttl,
-};
 
 /// Whether a key must exist before it is set: ETCD_PREV_IGNORE, ETCD_PREV_EXIST or ETCD_PREV_NO_EXIST.
 pub type etcd_prev_exist = i32;
@@ -66,17 +63,6 @@ impl Handle for etcd_create_in_order_options {
     const TAG: u64 = 0x6569_6e6f_6f70_7473;
 }
 
-unsafe fn prev_value(value: *const c_char, len: usize) -> Result<Option<Vec<u8>>> {
-    let value = strings::bytes("value", value, len)?;
-    if value.is_empty() {
-        return Err(Error::invalid_argument(
-            "value",
-            "is empty, and etcd cannot compare with an empty value; compare with prev_index instead",
-        ));
-    }
-    memory::copy_bytes(value, PREV_VALUE_LABEL).map(Some)
-}
-
 /// Creates options with default values. The caller frees them with etcd_get_options_free. Returns NULL only when out of
 /// memory.
 #[unsafe(no_mangle)]
@@ -95,7 +81,7 @@ pub unsafe extern "C" fn etcd_get_options_free(options: *mut etcd_get_options) {
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_get_options_set_recursive(options: *mut etcd_get_options, on: c_int) -> etcd_status {
-    guard::set(options, |options| options.recursive = on != 0)
+    guard::set(options, |options| options.raw.recursive = on != 0)
 }
 
 /// If `on` is non-zero, the children of every directory are sorted by key. Default: 0.
@@ -103,7 +89,7 @@ pub unsafe extern "C" fn etcd_get_options_set_recursive(options: *mut etcd_get_o
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_get_options_set_sort(options: *mut etcd_get_options, on: c_int) -> etcd_status {
-    guard::set(options, |options| options.sort = on != 0)
+    guard::set(options, |options| options.raw.sort = on != 0)
 }
 
 /// If `on` is non-zero, the get is a quorum read, which sees every previously acknowledged write. Otherwise the member
@@ -113,7 +99,7 @@ pub unsafe extern "C" fn etcd_get_options_set_sort(options: *mut etcd_get_option
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_get_options_set_quorum(options: *mut etcd_get_options, on: c_int) -> etcd_status {
-    guard::set(options, |options| options.quorum = Some(on != 0))
+    guard::set(options, |options| options.raw.quorum = Some(on != 0))
 }
 
 /// If `on` is non-zero, the get does not ask for TTLs, which over v3 takes a request for each key that has one. Such a
@@ -123,7 +109,7 @@ pub unsafe extern "C" fn etcd_get_options_set_quorum(options: *mut etcd_get_opti
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_get_options_set_no_ttls(options: *mut etcd_get_options, on: c_int) -> etcd_status {
-    guard::set(options, |options| options.no_ttls = on != 0)
+    guard::set(options, |options| options.raw.no_ttls = on != 0)
 }
 
 /// Creates options with default values. The caller frees them with etcd_set_options_free. Returns NULL only when out of
@@ -149,10 +135,7 @@ pub unsafe extern "C" fn etcd_set_options_set_prev_value(
     value: *const c_char,
     len: usize,
 ) -> etcd_status {
-    guard::change(options, |options| {
-        options.prev_value = prev_value(value, len)?;
-        Ok(())
-    })
+    guard::change(options, |options| options.set_prev_value(strings::bytes("value", value, len)?))
 }
 
 /// Sets the key only if it was last modified at this index (compare-and-swap). 0, the default, means no comparison.
@@ -160,7 +143,7 @@ pub unsafe extern "C" fn etcd_set_options_set_prev_value(
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_prev_index(options: *mut etcd_set_options, index: u64) -> etcd_status {
-    guard::set(options, |options| options.prev_index = index)
+    guard::set(options, |options| options.raw.prev_index = index)
 }
 
 /// Sets whether the key must exist. Default: ETCD_PREV_IGNORE.
@@ -172,7 +155,7 @@ pub unsafe extern "C" fn etcd_set_options_set_prev_exist(
     prev_exist: etcd_prev_exist,
 ) -> etcd_status {
     let body = |options: &mut SetOptions| {
-        options.prev_exist = match prev_exist {
+        options.raw.prev_exist = match prev_exist {
             ETCD_PREV_IGNORE => PrevExist::Ignore,
             ETCD_PREV_EXIST => PrevExist::Exist,
             ETCD_PREV_NO_EXIST => PrevExist::NoExist,
@@ -195,10 +178,7 @@ pub unsafe extern "C" fn etcd_set_options_set_prev_exist(
 /// overflow).
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_ttl_ms(options: *mut etcd_set_options, ms: i64) -> etcd_status {
-    guard::change(options, |options| {
-        options.ttl = Some(Ttl::from_ms(ms)?);
-        Ok(())
-    })
+    guard::change(options, |options| options.set_ttl_ms(ms))
 }
 
 /// If `on` is non-zero, an unconditional set that gets no answer is sent again, although it may then be applied twice, and
@@ -209,7 +189,7 @@ pub unsafe extern "C" fn etcd_set_options_set_ttl_ms(options: *mut etcd_set_opti
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_resend(options: *mut etcd_set_options, on: c_int) -> etcd_status {
-    guard::set(options, |options| options.resend = Some(on != 0))
+    guard::set(options, |options| options.raw.resend = Some(on != 0))
 }
 
 /// If `on` is non-zero, the set renews the TTL of an existing key, keeps its value and does not notify watchers. The
@@ -219,7 +199,7 @@ pub unsafe extern "C" fn etcd_set_options_set_resend(options: *mut etcd_set_opti
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_refresh(options: *mut etcd_set_options, on: c_int) -> etcd_status {
-    guard::set(options, |options| options.refresh = on != 0)
+    guard::set(options, |options| options.raw.refresh = on != 0)
 }
 
 /// If `on` is non-zero, the set creates a directory, and value and prev_value are not sent. Default: 0.
@@ -227,7 +207,7 @@ pub unsafe extern "C" fn etcd_set_options_set_refresh(options: *mut etcd_set_opt
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_dir(options: *mut etcd_set_options, on: c_int) -> etcd_status {
-    guard::set(options, |options| options.dir = on != 0)
+    guard::set(options, |options| options.raw.dir = on != 0)
 }
 
 /// If `on` is non-zero, a successful response omits the node and the previous node, which saves bandwidth. Default: 0.
@@ -238,7 +218,7 @@ pub unsafe extern "C" fn etcd_set_options_set_no_value_on_success(
     options: *mut etcd_set_options,
     on: c_int,
 ) -> etcd_status {
-    guard::set(options, |options| options.no_value_on_success = on != 0)
+    guard::set(options, |options| options.raw.no_value_on_success = on != 0)
 }
 
 /// Creates options with default values. The caller frees them with etcd_delete_options_free. Returns NULL only when out
@@ -266,10 +246,7 @@ pub unsafe extern "C" fn etcd_delete_options_set_prev_value(
     value: *const c_char,
     len: usize,
 ) -> etcd_status {
-    guard::change(options, |options| {
-        options.prev_value = prev_value(value, len)?;
-        Ok(())
-    })
+    guard::change(options, |options| options.set_prev_value(strings::bytes("value", value, len)?))
 }
 
 /// Deletes the key only if it was last modified at this index (compare-and-delete). 0, the default, means no
@@ -281,7 +258,7 @@ pub unsafe extern "C" fn etcd_delete_options_set_prev_index(
     options: *mut etcd_delete_options,
     index: u64,
 ) -> etcd_status {
-    guard::set(options, |options| options.prev_index = index)
+    guard::set(options, |options| options.raw.prev_index = index)
 }
 
 /// If `on` is non-zero, deletes a directory and everything below it. Default: 0.
@@ -292,7 +269,7 @@ pub unsafe extern "C" fn etcd_delete_options_set_recursive(
     options: *mut etcd_delete_options,
     on: c_int,
 ) -> etcd_status {
-    guard::set(options, |options| options.recursive = on != 0)
+    guard::set(options, |options| options.raw.recursive = on != 0)
 }
 
 /// If `on` is non-zero, deletes an empty directory. Default: 0.
@@ -300,7 +277,7 @@ pub unsafe extern "C" fn etcd_delete_options_set_recursive(
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_delete_options_set_dir(options: *mut etcd_delete_options, on: c_int) -> etcd_status {
-    guard::set(options, |options| options.dir = on != 0)
+    guard::set(options, |options| options.raw.dir = on != 0)
 }
 
 /// Creates options with default values. The caller frees them with etcd_create_in_order_options_free. Returns NULL only
@@ -325,8 +302,5 @@ pub unsafe extern "C" fn etcd_create_in_order_options_set_ttl_ms(
     options: *mut etcd_create_in_order_options,
     ms: i64,
 ) -> etcd_status {
-    guard::change(options, |options| {
-        options.ttl = Some(Ttl::from_ms(ms)?);
-        Ok(())
-    })
+    guard::change(options, |options| options.set_ttl_ms(ms))
 }

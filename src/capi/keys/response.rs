@@ -6,16 +6,13 @@ use std::sync::Arc;
 
 use once_cell::race::OnceBox;
 
-use crate::api::raw::Finished;
+use crate::api::keys::Action;
+use crate::api::keys::raw::{Node, Response, response_json, response_packed};
+use crate::api::raw::faults::Site;
+use crate::api::raw::{Finished, Packed, Result, faults, memory};
 use crate::capi::border::guard;
-use crate::common::error::Result;
-use crate::common::faults::Site;
-use crate::common::{faults, memory};
 use crate::ffi::handle::{Handle, Object};
 use crate::ffi::{handle, out};
-use crate::types::packed::Packed;
-use crate::types::response::{Action, Node, Response};
-use crate::types::{response_json, response_packed};
 
 /// The response to a keys call. Immutable: any number of threads may read it. Strings and nodes are borrowed from it,
 /// and remain valid until it and all its clones are freed.
@@ -378,8 +375,8 @@ pub unsafe extern "C" fn etcd_node_child(node: *const etcd_node, index: usize) -
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::api::keys::raw::Builder;
     use crate::ffi::strings;
-    use crate::types::response::Builder;
 
     /// A response with a previous node and a directory of two children, the second of which has a child.
     fn response() -> Response {

@@ -2,12 +2,13 @@
 
 use std::ffi::{c_char, c_int, c_void};
 use std::ptr;
-use std::sync::Arc;
-use std::time::Duration;
 
 use super::response::{ResponseObject, etcd_response, put_event};
 use crate::api::Client;
-use crate::capi::border::call::Subject;
+use crate::api::keys::WatchOptions;
+use crate::api::keys::raw::KeysSource;
+use crate::api::raw::{Error, Kind, Result, Watch, callback, timeout_from_ms};
+use crate::capi::border::call::Owner;
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::{ErrorText, etcd_error};
 use crate::capi::border::future::etcd_future;
@@ -15,17 +16,8 @@ use crate::capi::border::queue::{UserData, etcd_drop_fn, etcd_queue};
 use crate::capi::border::{call, guard, queue};
 use crate::capi::client::etcd_client;
 use crate::capi::status::etcd_status;
-use crate::client::watcher::keys::KeysWatcher;
-use crate::cluster::config::timeout_from_ms;
-use crate::common::error::{Error, Result};
-use crate::common::status::Status;
 use crate::ffi::handle::{Handle, Object};
 use crate::ffi::{handle, out, strings};
-use crate::rt::callback;
-use crate::rt::callback::target::CallbackTarget;
-use crate::types::keys::WatchOptions;
-use crate::types::response::Response;
-use crate::types::value::Kind;
 
 /// A watch on one key or tree. May be used from many threads at once, but only one at a time can wait for an event. The
 /// client may be freed before the watcher.
@@ -38,24 +30,21 @@ pub struct etcd_watcher_options {
     _opaque: [u8; 0],
 }
 
-/// A watcher and its client, which checks for forks and panics.
-pub struct WatcherHandle {
-    pub(crate) client: Client,
-    pub(crate) watcher: Arc<KeysWatcher>,
-}
-
 impl Handle for etcd_watcher {
-    type Value = Arc<WatcherHandle>;
+    type Value = Watch<KeysSource>;
     type Storage = handle::Boxed;
     const TAG: u64 = 0x6577_6174_6368_6572;
+
+    fn is_inherited(watcher: &Watch<KeysSource>) -> bool {
+        watcher.client().is_inherited()
+    }
 }
 
-impl Subject for etcd_watcher {
-    const ARGUMENT: &str = "watcher";
-    type Object = Arc<KeysWatcher>;
+impl Owner for etcd_watcher {
+    const NAME: &str = "watcher";
 
-    fn share(handle: &Arc<WatcherHandle>) -> (Client, Arc<KeysWatcher>) {
-        (handle.client.clone(), handle.watcher.clone())
+    fn client(watcher: &Watch<KeysSource>) -> &Client {
+        watcher.client()
     }
 }
 
@@ -88,7 +77,7 @@ pub unsafe extern "C" fn etcd_watcher_options_set_after_index(
     options: *mut etcd_watcher_options,
     index: u64,
 ) -> etcd_status {
-    guard::set(options, |options| options.after_index = index)
+    guard::set(options, |options| options.raw.after_index = index)
 }
 
 /// Leaves out the first `count` events of the index that follows that of etcd_watcher_options_set_after_index. So a
@@ -98,7 +87,7 @@ pub unsafe extern "C" fn etcd_watcher_options_set_after_index(
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_options_set_skip(options: *mut etcd_watcher_options, count: u64) -> etcd_status {
-    guard::set(options, |options| options.skip = count)
+    guard::set(options, |options| options.raw.skip = count)
 }
 
 /// For a program that makes a watcher for each event. After the watcher is stopped or freed, its watch stays open for `ms`
@@ -116,14 +105,7 @@ pub unsafe extern "C" fn etcd_watcher_options_set_linger_ms(
     options: *mut etcd_watcher_options,
     ms: i64,
 ) -> etcd_status {
-    guard::change(options, |options| {
-        let linger = timeout_from_ms("ms", ms)?;
-        if linger > Some(Duration::from_secs(24 * 60 * 60)) {
-            return Err(Error::invalid_argument("ms", "is more than a day"));
-        }
-        options.linger = linger;
-        Ok(())
-    })
+    guard::change(options, |options| options.set_linger_ms(ms))
 }
 
 /// If `on` is non-zero, also watches everything below the key, except hidden keys (names that begin with _).
@@ -135,7 +117,7 @@ pub unsafe extern "C" fn etcd_watcher_options_set_recursive(
     options: *mut etcd_watcher_options,
     on: c_int,
 ) -> etcd_status {
-    guard::set(options, |options| options.recursive = on != 0)
+    guard::set(options, |options| options.raw.recursive = on != 0)
 }
 
 /// If `on` is non-zero, etcd_watcher_next returns a full snapshot instead of the error ETCD_API_EVENT_INDEX_CLEARED
@@ -149,7 +131,7 @@ pub unsafe extern "C" fn etcd_watcher_options_set_recursive(
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_options_set_resync(options: *mut etcd_watcher_options, on: c_int) -> etcd_status {
-    guard::set(options, |options| options.resync = on != 0)
+    guard::set(options, |options| options.raw.resync = on != 0)
 }
 
 /// If `on` is non-zero, the default, one request streams many events. If 0, the watch sends one request per event, like
@@ -160,7 +142,7 @@ pub unsafe extern "C" fn etcd_watcher_options_set_resync(options: *mut etcd_watc
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_options_set_stream(options: *mut etcd_watcher_options, on: c_int) -> etcd_status {
-    guard::set(options, |options| options.stream = on != 0)
+    guard::set(options, |options| options.raw.stream = on != 0)
 }
 
 /// Sets the time, in milliseconds, within which a watch leaves a member that is stopped, unreachable or cut off from
@@ -188,7 +170,7 @@ pub unsafe extern "C" fn etcd_watcher_options_set_idle_timeout_ms(
     ms: i64,
 ) -> etcd_status {
     guard::change(options, |options| {
-        options.idle_timeout = timeout_from_ms("ms", ms)?;
+        options.raw.idle_timeout = timeout_from_ms("ms", ms)?;
         Ok(())
     })
 }
@@ -211,19 +193,14 @@ pub unsafe extern "C" fn etcd_watcher_new(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(watcher, ptr::null_mut());
-    let make = || {
+    call::direct(client, ptr::null(), error, |client, _| {
         guard::present("watcher", watcher)?;
-        let client = guard::required("client", client.cast_const())?.clone();
         let key = strings::text("key", key)?;
-        let options = guard::optional("options", options)?.cloned().unwrap_or_default();
-        client.call(|core| {
-            let core = KeysWatcher::new(core.clone(), key, options)?;
-            let created = WatcherHandle { client: client.clone(), watcher: Arc::new(core) };
-            out::put(watcher, handle::give(Arc::new(created)));
-            Ok(())
-        })
-    };
-    guard::fallible(error, make)
+        let defaults = WatchOptions::new();
+        let options = guard::optional("options", options)?.unwrap_or(&defaults);
+        out::put(watcher, handle::give(client.keys().new_watch(key, options)?));
+        Ok(())
+    })
 }
 
 /// Waits until etcd has accepted the watch. After ETCD_OK no later change is missed, so call it before asking somebody
@@ -238,7 +215,7 @@ pub unsafe extern "C" fn etcd_watcher_ready(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::with(watcher, context, error, |watcher, context| watcher.ready(context))
+    call::direct(watcher, context, error, |watcher, context| watcher.wait_until_ready(context))
 }
 
 /// Starts etcd_watcher_ready asynchronously; see etcd_keys_get_async. Take the status with etcd_future_take. The caller
@@ -248,7 +225,7 @@ pub unsafe extern "C" fn etcd_watcher_ready_async(
     watcher: *mut etcd_watcher,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start_wait(watcher, context, |watcher| Ok(watcher.ready_call()))
+    call::future(watcher, context, |watcher| Ok(watcher.ready()))
 }
 
 /// Waits for the next event. `response` may be NULL; otherwise the caller frees it with etcd_response_free. A NULL
@@ -293,8 +270,8 @@ pub unsafe extern "C" fn etcd_watcher_next(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
-    call::with(watcher, context, error, |watcher, context| {
-        watcher.next(context, &mut |event| put_event(response, event))
+    call::direct(watcher, context, error, |watcher, context| {
+        watcher.wait_for_next(context, &mut |event| put_event(response, event))
     })
 }
 
@@ -316,7 +293,7 @@ pub unsafe extern "C" fn etcd_watcher_try_next(
     response: *mut *mut etcd_response,
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
-    call::with(watcher, context, ptr::null_mut(), |watcher, context| {
+    call::direct(watcher, context, ptr::null_mut(), |watcher, context| {
         watcher.try_next(context, &mut |event| put_event(response, event))
     })
 }
@@ -333,7 +310,7 @@ pub unsafe extern "C" fn etcd_watcher_next_async(
     watcher: *mut etcd_watcher,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::new_future(Kind::Response, watcher, context, |_, watcher, context| watcher.start_next(context))
+    call::next_future(Kind::Response, watcher, context, |watcher, context| watcher.start_next(Kind::Response, context))
 }
 
 /// Stops the watch permanently. An etcd_watcher_next waiting on another thread returns ETCD_ERR_CLOSED immediately, as
@@ -350,10 +327,7 @@ pub unsafe extern "C" fn etcd_watcher_next_async(
 /// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_stop(watcher: *mut etcd_watcher, timeout_ms: i64) -> etcd_status {
-    guard::status(|| {
-        let handle = Arc::clone(guard::required("watcher", watcher.cast_const())?);
-        handle.client.call_even_if_poisoned(|_| handle.watcher.stop(timeout_from_ms("timeout_ms", timeout_ms)?))
-    })
+    guard::status(|| guard::required("watcher", watcher.cast_const())?.stop(timeout_ms))
 }
 
 /// Stops the watch and frees the watcher. NULL is ignored. Never blocks: an etcd_watcher_next waiting on another thread
@@ -363,14 +337,7 @@ pub unsafe extern "C" fn etcd_watcher_stop(watcher: *mut etcd_watcher, timeout_m
 /// The watch can stay open for the next watcher: see etcd_watcher_options_set_linger_ms.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_free(watcher: *mut etcd_watcher) {
-    guard::infallible((), || {
-        let Some(handle) = handle::take(watcher) else { return };
-        if handle.client.is_inherited() {
-            std::mem::forget(handle);
-        } else {
-            handle.watcher.end();
-        }
-    });
+    guard::free(watcher)
 }
 
 /// Receives an event or an error, as etcd_watcher_next would return it. Exactly one of the two is not NULL. Both are
@@ -381,9 +348,6 @@ pub unsafe extern "C" fn etcd_watcher_free(watcher: *mut etcd_watcher) {
 /// exec or _exit instead of returning.
 pub type etcd_watch_fn =
     Option<unsafe extern "C" fn(user_data: *mut c_void, response: *const etcd_response, error: *const etcd_error)>;
-
-type WatchFunction =
-    unsafe extern "C" fn(user_data: *mut c_void, response: *const etcd_response, error: *const etcd_error);
 
 /// Starts the watch and calls `fn` with user_data for each event, in order and never concurrently. It runs inside
 /// etcd_queue_poll on `queue`. If queue is NULL, it runs on the client's single callback thread, which this call starts
@@ -416,36 +380,24 @@ pub unsafe extern "C" fn etcd_watcher_start(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     let user_data = UserData::new(user_data, drop);
-    let start = || {
-        let handle = Arc::clone(guard::required("watcher", watcher.cast_const())?);
-        let queue = queue::optional(queue);
+    call::direct(watcher, ptr::null(), error, |watcher, _| {
         let function = r#fn.ok_or_else(|| Error::invalid_argument("fn", "is NULL"))?;
-        handle.client.call(|client| {
-            let place = CallbackTarget::new(queue?, client.callbacks().clone());
-            let owner = Arc::clone(&handle);
-            handle.watcher.start(place, move |event| call(&owner, function, &user_data, event))
+        watcher.deliver(queue::optional(queue)?, ResponseObject::new, move |event| {
+            invoke::<etcd_response>(function, &user_data, event);
         })
-    };
-    guard::fallible(error, start)
+    })
 }
 
-/// Runs the callback. Its arguments are marked as borrowed, so freeing them does nothing. Returns why it has
-/// left an event in the watcher, if it has.
-fn call(handle: &WatcherHandle, function: WatchFunction, user_data: &UserData, event: Result<()>) -> Option<Status> {
-    let (has_event, mut response) = (event.is_ok(), None);
-    let mut receive = |event: &mut Response| {
-        ResponseObject::new(event).map(|object| response = Some(Object::borrowed::<etcd_response>(object)))
-    };
-    let taken = handle.client.poison_on_panic(|| event.and_then(|()| handle.watcher.take(&mut receive)));
-    let failure = taken.as_ref().err().filter(|_| has_event).map(Error::status);
-    let error = taken.err().map(borrowed);
-    let response = response.as_ref().map_or(ptr::null(), handle::inside::<etcd_response>);
-    let error = error.as_ref().map_or(ptr::null(), handle::inside::<etcd_error>);
+/// Runs a watcher's callback. Its arguments are marked as borrowed, so freeing them does nothing.
+pub(crate) fn invoke<H: Handle<Storage = handle::Boxed>>(
+    function: unsafe extern "C" fn(*mut c_void, *const H, *const etcd_error),
+    user_data: &UserData,
+    result: Result<H::Value>,
+) {
+    let result =
+        result.map(Object::borrowed::<H>).map_err(|error| Object::borrowed::<etcd_error>(ErrorText::new(error)));
+    let item = result.as_ref().map_or(ptr::null(), handle::inside::<H>);
+    let error = result.as_ref().err().map_or(ptr::null(), handle::inside::<etcd_error>);
     // SAFETY: the application registered the function with this user data, and both objects outlive the call.
-    callback::call(|| unsafe { function(user_data.pointer(), response, error) });
-    failure
-}
-
-pub(crate) fn borrowed(error: Error) -> Object<ErrorText> {
-    Object::borrowed::<etcd_error>(ErrorText::new(error))
+    callback::call(|| unsafe { function(user_data.pointer(), item, error) });
 }

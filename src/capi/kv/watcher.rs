@@ -10,12 +10,11 @@ use crate::api::Client;
 use crate::capi::border::builder::Builder;
 use crate::capi::border::call::Subject;
 use crate::capi::border::context::etcd_context;
-use crate::capi::border::error::etcd_error;
+use crate::capi::border::error::{ErrorText, etcd_error};
 use crate::capi::border::future::etcd_future;
 use crate::capi::border::queue::{UserData, etcd_drop_fn, etcd_queue};
 use crate::capi::border::{builder, call, guard, queue};
 use crate::capi::client::etcd_client;
-use crate::capi::keys::watcher;
 use crate::capi::status::etcd_status;
 use crate::client::watcher::kv::KvWatcher;
 use crate::cluster::config::timeout_from_ms;
@@ -208,7 +207,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_start(
             let has_batch = event.is_ok();
             let result = handle.callback_argument(event);
             let failure = result.as_ref().err().filter(|_| has_batch).map(Error::status);
-            let result = result.map_err(watcher::borrowed);
+            let result = result.map_err(|error| Object::borrowed::<etcd_error>(ErrorText::new(error)));
             let events = result.as_ref().ok().and_then(Option::as_ref).map_or(ptr::null(), handle::inside);
             let error = result.as_ref().err().map_or(ptr::null(), handle::inside);
             // SAFETY: the application registered the function with this user data, and both objects outlive the call.
