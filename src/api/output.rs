@@ -2,7 +2,8 @@
 
 use super::client::Client;
 use crate::common::error::Result;
-use crate::types::maintenance::ServerVersion;
+use crate::types::maintenance::{KvHash, MemberStatus, ServerVersion};
+use crate::types::role::RolePrefixes;
 use crate::types::value::{self, Value};
 
 /// A type that a [`Call`](super::Call) can give. Only this crate implements it.
@@ -45,4 +46,9 @@ unchanged! {
     String => Value::try_into;
     Vec<String> => Value::try_into;
     ServerVersion => Value::try_into;
+    RolePrefixes => Value::try_into;
+    u64 => Value::into_object;
+    Vec<i64> => Value::into_object;
+    KvHash => Value::into_object;
+    MemberStatus => Value::into_object;
 }

@@ -28,4 +28,4 @@ pub(crate) use crate::rt::{callback, clock, context_end};
 pub(crate) use crate::types::kv::range::{Namespace, ReceiptPrefix};
 pub(crate) use crate::types::lease::to_ms;
 pub(crate) use crate::types::packed::Packed;
-pub(crate) use crate::types::value::{Kind, Output, Value};
+pub(crate) use crate::types::value::{Claim, Kind, Output, Value};

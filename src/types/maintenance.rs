@@ -3,32 +3,52 @@
 use std::fmt;
 
 /// What a member reports about itself. Sizes are in bytes.
-#[derive(Debug)]
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct MemberStatus {
+    /// The id of its cluster.
     pub cluster_id: u64,
+    /// Its own id.
     pub member_id: u64,
-    /// 0 if the member knows no leader.
+    /// The id of the leader, or 0 if it knows none.
     pub leader_id: u64,
+    /// The revision of its store, which can lag behind the leader's.
     pub revision: i64,
+    /// Its release of etcd, such as "3.6.4".
     pub version: String,
+    /// The version of its database's format. It is empty before etcd 3.6.
     pub storage_version: String,
+    /// The size of its database, to which the quota applies.
     pub db_size: i64,
+    /// The part of that which is in use. Defragmentation frees the rest.
     pub db_size_in_use: i64,
+    /// The size at which it raises an alarm. It is 0 before etcd 3.6.
     pub db_quota: i64,
+    /// The last entry of Raft that it knows to be committed.
     pub raft_index: u64,
+    /// Its term of Raft, which rises with each election.
     pub raft_term: u64,
+    /// The last entry of Raft that it has applied.
     pub raft_applied_index: u64,
+    /// Whether it is a learner.
     pub is_learner: bool,
+    /// Whether a downgrade of the cluster is enabled. It is false before etcd 3.6.
     pub is_downgrading: bool,
+    /// The version to which the cluster is being downgraded, or empty.
     pub downgrade_version: String,
+    /// The problems that it reports, such as alarms or a missing leader.
     pub errors: Vec<String>,
 }
 
 /// The hash of a member's history from `compact_revision` to `revision`.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct KvHash {
+    /// Members that agree on both revisions but not on this have different data.
     pub hash: u32,
+    /// The revision that was hashed.
     pub revision: i64,
+    /// The revision of the last compaction, or -1 if there was none.
     pub compact_revision: i64,
 }
 
@@ -40,10 +60,13 @@ pub struct Alarm {
 }
 
 /// A step of a downgrade, with the target version.
-#[derive(Debug)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Downgrade {
+    /// Only checks that the cluster can be downgraded to this version, such as "3.6".
     Validate(String),
+    /// Lowers the cluster's version, so that its members can be replaced by older ones.
     Enable(String),
+    /// Gives up a downgrade.
     Cancel,
 }
 

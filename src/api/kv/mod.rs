@@ -6,13 +6,16 @@ pub(crate) mod raw;
 mod response;
 mod scan;
 mod txn;
-pub mod watch;
+mod watch_options;
+mod watcher;
 mod write_options;
 
 pub use self::get_options::GetOptions;
 pub use self::response::{DeleteResponse, GetManyResponse, GetResponse, Header, OpResponse, PutResponse, TxnResponse};
 pub use self::scan::{Pages, Scan};
 pub use self::txn::{Compare, Txn};
+pub use self::watch_options::WatchOptions;
+pub use self::watcher::{Batch, Batches, Event, EventKind, Watcher};
 pub use self::write_options::{DeleteOptions, PutOptions};
 pub use super::key_value::KeyValue;
 pub use crate::types::kv::operation::Relation;

@@ -3,6 +3,8 @@
 use std::ffi::c_char;
 use std::ptr;
 
+use crate::api::Client;
+use crate::api::raw::Kind;
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
@@ -10,11 +12,7 @@ use crate::capi::border::strings::etcd_strings;
 use crate::capi::border::{call, future, guard, strings as string_list};
 use crate::capi::client::etcd_client;
 use crate::capi::status::etcd_status;
-use crate::client::call::Call;
-use crate::client::dispatcher::Dispatcher;
-use crate::common::error::Result;
 use crate::ffi::{out, strings};
-use crate::types::value::Kind;
 
 /// Enables authentication in the cluster. The user root must exist (etcd_auth_user_add). From then on the client needs
 /// credentials: see etcd_config_set_credentials. Requests without a user have the role guest, which has full access to
@@ -37,7 +35,7 @@ pub unsafe extern "C" fn etcd_auth_enable(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(c"auth_enable", client, context, error, |_| Ok(Call::write(Dispatcher::auth_enable)), call::no_value)
+    call::blocking(client, context, error, |client| Ok(client.auth().enable()), call::no_value)
 }
 
 /// Starts etcd_auth_enable asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -46,7 +44,7 @@ pub unsafe extern "C" fn etcd_auth_enable_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(c"auth_enable", client, context, |_| Ok(Call::write(Dispatcher::auth_enable)))
+    call::future(client, context, |client| Ok(client.auth().enable()))
 }
 
 /// Disables authentication, so that all requests are permitted. Users and roles are kept. While authentication is
@@ -60,7 +58,7 @@ pub unsafe extern "C" fn etcd_auth_disable(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(c"auth_disable", client, context, error, |_| Ok(Call::write(Dispatcher::auth_disable)), call::no_value)
+    call::blocking(client, context, error, |client| Ok(client.auth().disable()), call::no_value)
 }
 
 /// Starts etcd_auth_disable asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -69,7 +67,7 @@ pub unsafe extern "C" fn etcd_auth_disable_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(c"auth_disable", client, context, |_| Ok(Call::write(Dispatcher::auth_disable)))
+    call::future(client, context, |client| Ok(client.auth().disable()))
 }
 
 /// Reports whether authentication is enabled. Requires no user. `enabled` is set to false on failure. This is a read,
@@ -91,8 +89,11 @@ pub unsafe extern "C" fn etcd_auth_status(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(enabled, false);
-    let prepare = |_| guard::present("enabled", enabled).map(|()| Call::read(Dispatcher::auth_status));
-    call::run(c"auth_status", client, context, error, prepare, |flag, _| out::put_with(enabled, || Ok(flag)))
+    let prepare = |client: &Client| {
+        guard::present("enabled", enabled)?;
+        Ok(client.auth().is_enabled())
+    };
+    call::blocking(client, context, error, prepare, |flag, _| out::put_with(enabled, || Ok(flag)))
 }
 
 /// Starts etcd_auth_status asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_bool.
@@ -101,7 +102,7 @@ pub unsafe extern "C" fn etcd_auth_status_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(c"auth_status", client, context, |_| Ok(Call::read(Dispatcher::auth_status)))
+    call::future(client, context, |client| Ok(client.auth().is_enabled()))
 }
 
 /// Gets the revision of the users and roles of v3, which rises with each change to them. `revision` may be NULL, and is
@@ -117,14 +118,8 @@ pub unsafe extern "C" fn etcd_auth_revision(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(revision, 0);
-    call::run(
-        c"auth_revision",
-        client,
-        context,
-        error,
-        |_| Ok(Call::read(Dispatcher::auth_revision)),
-        |number, _| out::put_with(revision, || Ok(number)),
-    )
+    let prepare = |client: &Client| Ok(client.auth().revision());
+    call::blocking(client, context, error, prepare, |number, _| out::put_with(revision, || Ok(number)))
 }
 
 /// Starts etcd_auth_revision asynchronously; see etcd_keys_get_async. Take the result with
@@ -134,7 +129,7 @@ pub unsafe extern "C" fn etcd_auth_revision_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(c"auth_revision", client, context, |_| Ok(Call::read(Dispatcher::auth_revision)))
+    call::future(client, context, |client| Ok(client.auth().revision()))
 }
 
 /// Like etcd_future_take_response, for etcd_auth_revision_async. `revision` may be NULL, and is 0 after a failure.
@@ -149,12 +144,6 @@ pub unsafe extern "C" fn etcd_future_take_auth_revision(
 ) -> etcd_status {
     out::put(revision, 0);
     future::take(future, Some(Kind::AuthRevision), error, |value, _| out::put_with(revision, || value.into_object()))
-}
-
-unsafe fn add(user: *const c_char, password: *const c_char) -> Result<Call<()>> {
-    let user = strings::owned_text("user", user)?;
-    let password = strings::owned_text("password", password)?;
-    Ok(Call::write(|dispatcher| dispatcher.auth_user_add(user, password)))
 }
 
 /// Adds a user with a password. The user root gets the role root automatically.
@@ -182,7 +171,13 @@ pub unsafe extern "C" fn etcd_auth_user_add(
     password: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(c"auth_user_add", client, context, error, |_| add(user, password), call::no_value)
+    call::blocking(
+        client,
+        context,
+        error,
+        |client| Ok(client.users().add(strings::text("user", user)?, strings::text("password", password)?)),
+        call::no_value,
+    )
 }
 
 /// Starts etcd_auth_user_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -193,12 +188,9 @@ pub unsafe extern "C" fn etcd_auth_user_add_async(
     user: *const c_char,
     password: *const c_char,
 ) -> *mut etcd_future {
-    call::start(c"auth_user_add", client, context, |_| add(user, password))
-}
-
-unsafe fn add_without_password(user: *const c_char) -> Result<Call<()>> {
-    let user = strings::owned_text("user", user)?;
-    Ok(Call::write(|dispatcher| dispatcher.auth_user_add_without_password(user)))
+    call::future(client, context, |client| {
+        Ok(client.users().add(strings::text("user", user)?, strings::text("password", password)?))
+    })
 }
 
 /// Adds a user who has no password. A client acts as this user if it has no credentials, the common name of its
@@ -214,7 +206,13 @@ pub unsafe extern "C" fn etcd_auth_user_add_without_password(
     user: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(c"auth_user_add_without_password", client, context, error, |_| add_without_password(user), call::no_value)
+    call::blocking(
+        client,
+        context,
+        error,
+        |client| Ok(client.users().add_without_password(strings::text("user", user)?)),
+        call::no_value,
+    )
 }
 
 /// Starts etcd_auth_user_add_without_password asynchronously; see etcd_keys_get_async. Take the status with
@@ -225,13 +223,7 @@ pub unsafe extern "C" fn etcd_auth_user_add_without_password_async(
     context: *const etcd_context,
     user: *const c_char,
 ) -> *mut etcd_future {
-    call::start(c"auth_user_add_without_password", client, context, |_| add_without_password(user))
-}
-
-unsafe fn change_password(user: *const c_char, password: *const c_char) -> Result<Call<()>> {
-    let user = strings::owned_text("user", user)?;
-    let password = strings::owned_text("password", password)?;
-    Ok(Call::write(|dispatcher| dispatcher.auth_user_change_password(user, password)))
+    call::future(client, context, |client| Ok(client.users().add_without_password(strings::text("user", user)?)))
 }
 
 /// Changes the password of an existing user. It never creates a user. From then on etcd refuses clients that use the
@@ -248,7 +240,13 @@ pub unsafe extern "C" fn etcd_auth_user_change_password(
     password: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(c"auth_user_change_password", client, context, error, |_| change_password(user, password), call::no_value)
+    call::blocking(
+        client,
+        context,
+        error,
+        |client| Ok(client.users().change_password(strings::text("user", user)?, strings::text("password", password)?)),
+        call::no_value,
+    )
 }
 
 /// Starts etcd_auth_user_change_password asynchronously; see etcd_keys_get_async. Take the result with
@@ -260,12 +258,9 @@ pub unsafe extern "C" fn etcd_auth_user_change_password_async(
     user: *const c_char,
     password: *const c_char,
 ) -> *mut etcd_future {
-    call::start(c"auth_user_change_password", client, context, |_| change_password(user, password))
-}
-
-unsafe fn remove(user: *const c_char) -> Result<Call<()>> {
-    let user = strings::owned_text("user", user)?;
-    Ok(Call::write(|dispatcher| dispatcher.auth_user_remove(user)))
+    call::future(client, context, |client| {
+        Ok(client.users().change_password(strings::text("user", user)?, strings::text("password", password)?))
+    })
 }
 
 /// Removes a user.
@@ -279,7 +274,13 @@ pub unsafe extern "C" fn etcd_auth_user_remove(
     user: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(c"auth_user_remove", client, context, error, |_| remove(user), call::no_value)
+    call::blocking(
+        client,
+        context,
+        error,
+        |client| Ok(client.users().remove(strings::text("user", user)?)),
+        call::no_value,
+    )
 }
 
 /// Starts etcd_auth_user_remove asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -289,12 +290,7 @@ pub unsafe extern "C" fn etcd_auth_user_remove_async(
     context: *const etcd_context,
     user: *const c_char,
 ) -> *mut etcd_future {
-    call::start(c"auth_user_remove", client, context, |_| remove(user))
-}
-
-unsafe fn get(user: *const c_char) -> Result<Call<Vec<String>>> {
-    let user = strings::owned_text("user", user)?;
-    Ok(Call::read(|dispatcher| dispatcher.auth_user_get(user)))
+    call::future(client, context, |client| Ok(client.users().remove(strings::text("user", user)?)))
 }
 
 /// Lists the names of a user's roles, as known to the responding member. The caller frees the list with
@@ -313,8 +309,11 @@ pub unsafe extern "C" fn etcd_auth_user_get(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(roles, ptr::null_mut());
-    let prepare = |_| guard::present("roles", roles).and_then(|()| get(user));
-    call::run(c"auth_user_get", client, context, error, prepare, |names, _| string_list::put(roles, &names))
+    let prepare = |client: &Client| {
+        guard::present("roles", roles)?;
+        Ok(client.users().roles(strings::text("user", user)?))
+    };
+    call::blocking(client, context, error, prepare, |names, _| string_list::put(roles, &names))
 }
 
 /// Starts etcd_auth_user_get asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_strings.
@@ -324,7 +323,7 @@ pub unsafe extern "C" fn etcd_auth_user_get_async(
     context: *const etcd_context,
     user: *const c_char,
 ) -> *mut etcd_future {
-    call::start(c"auth_user_get", client, context, |_| get(user))
+    call::future(client, context, |client| Ok(client.users().roles(strings::text("user", user)?)))
 }
 
 /// Lists the names of all users. The caller frees the list with etcd_strings_free.
@@ -340,8 +339,11 @@ pub unsafe extern "C" fn etcd_auth_user_list(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(users, ptr::null_mut());
-    let prepare = |_| guard::present("users", users).map(|()| Call::read(Dispatcher::auth_user_list));
-    call::run(c"auth_user_list", client, context, error, prepare, |names, _| string_list::put(users, &names))
+    let prepare = |client: &Client| {
+        guard::present("users", users)?;
+        Ok(client.users().list())
+    };
+    call::blocking(client, context, error, prepare, |names, _| string_list::put(users, &names))
 }
 
 /// Starts etcd_auth_user_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_strings.
@@ -350,13 +352,7 @@ pub unsafe extern "C" fn etcd_auth_user_list_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(c"auth_user_list", client, context, |_| Ok(Call::read(Dispatcher::auth_user_list)))
-}
-
-unsafe fn grant(user: *const c_char, roles: *const etcd_strings) -> Result<Call<()>> {
-    let user = strings::owned_text("user", user)?;
-    let roles = string_list::owned("roles", roles)?;
-    Ok(Call::write(|dispatcher| dispatcher.auth_user_grant(user, roles)))
+    call::future(client, context, |client| Ok(client.users().list()))
 }
 
 /// Grants roles to a user. Over v2, etcd grants all of them or, on failure, none. It also accepts roles that do not
@@ -374,7 +370,13 @@ pub unsafe extern "C" fn etcd_auth_user_grant(
     roles: *const etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(c"auth_user_grant", client, context, error, |_| grant(user, roles), call::no_value)
+    call::blocking(
+        client,
+        context,
+        error,
+        |client| Ok(client.users().grant(strings::text("user", user)?, string_list::owned("roles", roles)?)),
+        call::no_value,
+    )
 }
 
 /// Starts etcd_auth_user_grant asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -385,13 +387,9 @@ pub unsafe extern "C" fn etcd_auth_user_grant_async(
     user: *const c_char,
     roles: *const etcd_strings,
 ) -> *mut etcd_future {
-    call::start(c"auth_user_grant", client, context, |_| grant(user, roles))
-}
-
-unsafe fn revoke(user: *const c_char, roles: *const etcd_strings) -> Result<Call<()>> {
-    let user = strings::owned_text("user", user)?;
-    let roles = string_list::owned("roles", roles)?;
-    Ok(Call::write(|dispatcher| dispatcher.auth_user_revoke(user, roles)))
+    call::future(client, context, |client| {
+        Ok(client.users().grant(strings::text("user", user)?, string_list::owned("roles", roles)?))
+    })
 }
 
 /// Revokes roles from a user: all of them or, on failure, none. Over v3 the call can be interrupted between two roles,
@@ -408,7 +406,13 @@ pub unsafe extern "C" fn etcd_auth_user_revoke(
     roles: *const etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(c"auth_user_revoke", client, context, error, |_| revoke(user, roles), call::no_value)
+    call::blocking(
+        client,
+        context,
+        error,
+        |client| Ok(client.users().revoke(strings::text("user", user)?, string_list::owned("roles", roles)?)),
+        call::no_value,
+    )
 }
 
 /// Starts etcd_auth_user_revoke asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -419,7 +423,9 @@ pub unsafe extern "C" fn etcd_auth_user_revoke_async(
     user: *const c_char,
     roles: *const etcd_strings,
 ) -> *mut etcd_future {
-    call::start(c"auth_user_revoke", client, context, |_| revoke(user, roles))
+    call::future(client, context, |client| {
+        Ok(client.users().revoke(strings::text("user", user)?, string_list::owned("roles", roles)?))
+    })
 }
 
 /// Like etcd_future_take_response, for etcd_auth_user_get_async, etcd_auth_user_list_async and

@@ -5,7 +5,11 @@ use std::ptr;
 
 use super::member_status;
 use super::member_status::{etcd_member_status, id_text};
-use crate::api::raw::Finished;
+use crate::api::admin::raw::Alarm;
+use crate::api::admin::{Downgrade, KvHash};
+use crate::api::raw::memory::{self, SmallAllocations};
+use crate::api::raw::{Error, Kind, Result};
+use crate::api::{Call, Client};
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
@@ -13,26 +17,13 @@ use crate::capi::border::{call, future, guard};
 use crate::capi::client::etcd_client;
 use crate::capi::kv::arguments::{ETCD_ALARM_CORRUPT, ETCD_ALARM_NONE, ETCD_ALARM_NOSPACE, etcd_alarm_type};
 use crate::capi::status::etcd_status;
-use crate::client::call::Call;
-use crate::client::dispatcher::Dispatcher;
-use crate::common::error::{Error, Result};
-use crate::common::memory;
-use crate::common::memory::SmallAllocations;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, strings};
-use crate::rt::callback;
-use crate::types::maintenance::{Alarm, Downgrade, KvHash, MemberStatus};
-use crate::types::value::Kind;
 
 /// Called after each chunk of a snapshot, on the thread that saves it. `received` and `remaining` are bytes, and add up
 /// to the size of the file. To stop, cancel the context. Blocking calls return ETCD_ERR_WOULD_DEADLOCK. The callback must
 /// not throw or longjmp. If it forks, the child must exec or _exit instead of returning.
 pub type etcd_snapshot_fn = Option<unsafe extern "C" fn(user_data: *mut c_void, received: u64, remaining: u64)>;
-
-unsafe fn get_status(endpoint: *const c_char) -> Result<Call<MemberStatus>> {
-    let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
-    Ok(Call::read(|dispatcher| dispatcher.member_status(endpoint)).at_named_member())
-}
 
 /// Gets what one member reports about itself. This needs no quorum. If `status` is not NULL, the caller frees it with
 /// etcd_member_status_free. Like all maintenance calls, it speaks v3, and may be called from any thread.
@@ -58,8 +49,10 @@ pub unsafe extern "C" fn etcd_maintenance_status(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(status, ptr::null_mut());
-    let put = |reported, _: Finished<'_>| out::put_with(status, || member_status::give(reported));
-    call::run(c"maintenance_status", client, context, error, |_| get_status(endpoint), put)
+    let prepare = |client: &Client| Ok(client.maintenance().status(strings::optional_text("endpoint", endpoint)?));
+    call::blocking(client, context, error, prepare, |reported, _| {
+        out::put_with(status, || member_status::give(reported))
+    })
 }
 
 /// Starts etcd_maintenance_status asynchronously; see etcd_kv_get_async. Take the result with
@@ -70,7 +63,9 @@ pub unsafe extern "C" fn etcd_maintenance_status_async(
     context: *const etcd_context,
     endpoint: *const c_char,
 ) -> *mut etcd_future {
-    call::start(c"maintenance_status", client, context, |_| get_status(endpoint))
+    call::future(client, context, |client| {
+        Ok(client.maintenance().status(strings::optional_text("endpoint", endpoint)?))
+    })
 }
 
 /// Like etcd_future_take_response, for etcd_maintenance_status_async. `status` may be NULL; otherwise the caller frees
@@ -90,11 +85,6 @@ pub unsafe extern "C" fn etcd_future_take_member_status(
     })
 }
 
-unsafe fn defragment(endpoint: *const c_char) -> Result<Call<()>> {
-    let endpoint = strings::owned_text("endpoint", endpoint)?;
-    Ok(Call::write(|dispatcher| dispatcher.defragment(endpoint)).at_named_member().without_default_timeout())
-}
-
 /// Rewrites one member's database, which returns the space that compaction has freed to the file system. The member
 /// serves nothing meanwhile, so defragment one at a time. A NULL context means no deadline, and the header timeout
 /// does not apply. The call fails when the server has not answered a ping within 5 s; a proxy for HTTP/2 answers in its
@@ -110,7 +100,13 @@ pub unsafe extern "C" fn etcd_maintenance_defragment(
     endpoint: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(c"maintenance_defragment", client, context, error, |_| defragment(endpoint), call::no_value)
+    call::blocking(
+        client,
+        context,
+        error,
+        |client| Ok(client.maintenance().defragment(strings::text("endpoint", endpoint)?)),
+        call::no_value,
+    )
 }
 
 /// Starts etcd_maintenance_defragment asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take.
@@ -120,12 +116,7 @@ pub unsafe extern "C" fn etcd_maintenance_defragment_async(
     context: *const etcd_context,
     endpoint: *const c_char,
 ) -> *mut etcd_future {
-    call::start(c"maintenance_defragment", client, context, |_| defragment(endpoint))
-}
-
-unsafe fn hash_kv(endpoint: *const c_char, revision: i64) -> Result<Call<KvHash>> {
-    let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
-    Ok(Call::read(move |dispatcher| dispatcher.hash_kv(endpoint, revision)).at_named_member())
+    call::future(client, context, |client| Ok(client.maintenance().defragment(strings::text("endpoint", endpoint)?)))
 }
 
 unsafe fn put_hash(hashed: KvHash, hash: *mut u32, hash_revision: *mut i64, compact_revision: *mut i64) {
@@ -154,8 +145,9 @@ pub unsafe extern "C" fn etcd_maintenance_hash_kv(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     put_hash(KvHash::default(), hash, hash_revision, compact_revision);
-    let prepare = |_| hash_kv(endpoint, revision);
-    call::run(c"maintenance_hash_kv", client, context, error, prepare, |hashed, _| {
+    let prepare =
+        |client: &Client| Ok(client.maintenance().hash_kv(strings::optional_text("endpoint", endpoint)?, revision));
+    call::blocking(client, context, error, prepare, |hashed, _| {
         put_hash(hashed, hash, hash_revision, compact_revision);
         Ok(())
     })
@@ -169,7 +161,9 @@ pub unsafe extern "C" fn etcd_maintenance_hash_kv_async(
     endpoint: *const c_char,
     revision: i64,
 ) -> *mut etcd_future {
-    call::start(c"maintenance_hash_kv", client, context, |_| hash_kv(endpoint, revision))
+    call::future(client, context, |client| {
+        Ok(client.maintenance().hash_kv(strings::optional_text("endpoint", endpoint)?, revision))
+    })
 }
 
 /// Like etcd_future_take_response, for etcd_maintenance_hash_kv_async. Each output may be NULL, and is 0 after a
@@ -192,11 +186,6 @@ pub unsafe extern "C" fn etcd_future_take_hash(
     })
 }
 
-unsafe fn move_leader(member_id: *const c_char) -> Result<Call<()>> {
-    let member_id = strings::owned_text("member_id", member_id)?;
-    Ok(Call::write(|dispatcher| dispatcher.move_leader(member_id)))
-}
-
 /// Makes a member the leader, and returns when it leads. Only the current leader can do that: the call looks for it
 /// among the client's endpoints, then at the URLs that the members advertise. Naming the current leader succeeds.
 ///
@@ -211,7 +200,13 @@ pub unsafe extern "C" fn etcd_maintenance_move_leader(
     member_id: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(c"maintenance_move_leader", client, context, error, |_| move_leader(member_id), call::no_value)
+    call::blocking(
+        client,
+        context,
+        error,
+        |client| Ok(client.maintenance().move_leader_hex(strings::text("member_id", member_id)?)),
+        call::no_value,
+    )
 }
 
 /// Starts etcd_maintenance_move_leader asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take.
@@ -221,7 +216,9 @@ pub unsafe extern "C" fn etcd_maintenance_move_leader_async(
     context: *const etcd_context,
     member_id: *const c_char,
 ) -> *mut etcd_future {
-    call::start(c"maintenance_move_leader", client, context, |_| move_leader(member_id))
+    call::future(client, context, |client| {
+        Ok(client.maintenance().move_leader_hex(strings::text("member_id", member_id)?))
+    })
 }
 
 /// A step of a downgrade: ETCD_DOWNGRADE_VALIDATE, ETCD_DOWNGRADE_ENABLE or ETCD_DOWNGRADE_CANCEL.
@@ -235,14 +232,14 @@ pub const ETCD_DOWNGRADE_ENABLE: etcd_downgrade_action = 1;
 /// with etcd_member_status_is_downgrading.
 pub const ETCD_DOWNGRADE_CANCEL: etcd_downgrade_action = 2;
 
-unsafe fn downgrade(action: etcd_downgrade_action, version: *const c_char) -> Result<Call<String>> {
+unsafe fn downgrade(client: &Client, action: etcd_downgrade_action, version: *const c_char) -> Result<Call<String>> {
     let step = match action {
         ETCD_DOWNGRADE_VALIDATE => Downgrade::Validate(strings::owned_text("version", version)?),
         ETCD_DOWNGRADE_ENABLE => Downgrade::Enable(strings::owned_text("version", version)?),
         ETCD_DOWNGRADE_CANCEL => Downgrade::Cancel,
         _ => return Err(Error::invalid_argument("action", format_args!("{action} is not one of the constants"))),
     };
-    Ok(Call::new(action != ETCD_DOWNGRADE_VALIDATE, |dispatcher| dispatcher.downgrade(step)))
+    Ok(client.maintenance().downgrade(step))
 }
 
 /// Checks, starts or cancels a downgrade of the cluster to `version`, which is the previous minor version, such as
@@ -267,8 +264,8 @@ pub unsafe extern "C" fn etcd_maintenance_downgrade(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(cluster_version, ptr::null_mut());
-    let prepare = |_| downgrade(action, version);
-    call::run(c"maintenance_downgrade", client, context, error, prepare, |version, _| {
+    let prepare = |client: &Client| downgrade(client, action, version);
+    call::blocking(client, context, error, prepare, |version, _| {
         out::put_with(cluster_version, || strings::large_c_string(&version, "a version").map(strings::give))
     })
 }
@@ -282,7 +279,7 @@ pub unsafe extern "C" fn etcd_maintenance_downgrade_async(
     action: etcd_downgrade_action,
     version: *const c_char,
 ) -> *mut etcd_future {
-    call::start(c"maintenance_downgrade", client, context, |_| downgrade(action, version))
+    call::future(client, context, |client| downgrade(client, action, version))
 }
 
 /// Saves one member's database in the file `path`, for `etcdutl snapshot restore`. The namespace does not apply. Memory
@@ -312,12 +309,12 @@ pub unsafe extern "C" fn etcd_maintenance_snapshot(
     let on_progress = |received, remaining| {
         if let Some(progress) = progress {
             // SAFETY: the application passed the function with this user data, and its call has not returned.
-            callback::inside(|| unsafe { progress(user_data, received, remaining) });
+            unsafe { progress(user_data, received, remaining) };
         }
     };
-    call::with(client, context, error, |owner, context| {
-        let (endpoint, path) = (strings::owned_text("endpoint", endpoint)?, strings::text("path", path)?);
-        owner.core().snapshot(context, endpoint, path, &on_progress)
+    call::direct(client, context, error, |client, context| {
+        let endpoint = strings::text("endpoint", endpoint)?;
+        client.maintenance().save_snapshot(endpoint, strings::text("path", path)?, context, on_progress)
     })
 }
 
@@ -360,14 +357,8 @@ pub unsafe extern "C" fn etcd_maintenance_alarms(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(alarms, ptr::null_mut());
-    call::run(
-        c"maintenance_alarms",
-        client,
-        context,
-        error,
-        |_| Ok(Call::read(Dispatcher::alarms)),
-        |raised, _| out::put_with(alarms, || give(&raised)),
-    )
+    let prepare = |client: &Client| Ok(client.maintenance().alarms());
+    call::blocking(client, context, error, prepare, |raised, _| out::put_with(alarms, || give(&raised)))
 }
 
 /// Starts etcd_maintenance_alarms asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_alarms.
@@ -376,7 +367,7 @@ pub unsafe extern "C" fn etcd_maintenance_alarms_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(c"maintenance_alarms", client, context, |_| Ok(Call::read(Dispatcher::alarms)))
+    call::future(client, context, |client| Ok(client.maintenance().alarms()))
 }
 
 /// Like etcd_future_take_response, for etcd_maintenance_alarms_async. `alarms` may be NULL; otherwise the caller frees
@@ -396,14 +387,14 @@ pub unsafe extern "C" fn etcd_future_take_alarms(
     })
 }
 
-unsafe fn disarm(member_id: *const c_char, alarm: etcd_alarm_type) -> Result<Call<()>> {
-    let member_id = strings::optional_text("member_id", member_id)?.map(str::to_owned);
+unsafe fn disarm(client: &Client, member_id: *const c_char, alarm: etcd_alarm_type) -> Result<Call<()>> {
+    let member_id = strings::optional_text("member_id", member_id)?;
     let kind = match alarm {
         ETCD_ALARM_NONE => None,
         ETCD_ALARM_NOSPACE | ETCD_ALARM_CORRUPT => Some(alarm),
         _ => return Err(Error::invalid_argument("alarm", format_args!("{alarm} is not one of the constants"))),
     };
-    Ok(Call::write(move |dispatcher| dispatcher.disarm(member_id, kind)))
+    Ok(client.maintenance().disarm_hex(member_id, kind))
 }
 
 /// Disarms alarms. A NULL member_id means every member, and ETCD_ALARM_NONE every type. It is no error if none matches.
@@ -420,7 +411,7 @@ pub unsafe extern "C" fn etcd_maintenance_disarm(
     alarm: etcd_alarm_type,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(c"maintenance_disarm", client, context, error, |_| disarm(member_id, alarm), call::no_value)
+    call::blocking(client, context, error, |client| disarm(client, member_id, alarm), call::no_value)
 }
 
 /// Starts etcd_maintenance_disarm asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take.
@@ -431,7 +422,7 @@ pub unsafe extern "C" fn etcd_maintenance_disarm_async(
     member_id: *const c_char,
     alarm: etcd_alarm_type,
 ) -> *mut etcd_future {
-    call::start(c"maintenance_disarm", client, context, |_| disarm(member_id, alarm))
+    call::future(client, context, |client| disarm(client, member_id, alarm))
 }
 
 /// Returns the number of alarms, or 0 if alarms is NULL.

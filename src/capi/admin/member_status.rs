@@ -3,12 +3,12 @@
 use std::ffi::{CString, c_char};
 use std::ptr;
 
+use crate::api::admin::MemberStatus;
+use crate::api::raw::Result;
 use crate::capi::border::strings::etcd_strings;
 use crate::capi::border::{guard, strings as string_list};
-use crate::common::error::Result;
 use crate::ffi::handle::{Handle, Object};
 use crate::ffi::{handle, strings};
-use crate::types::maintenance::MemberStatus;
 
 /// What a member reports about itself. Immutable: any number of threads may read it. Its strings are borrowed from it.
 /// Every accessor accepts NULL and then returns NULL, 0 or false.

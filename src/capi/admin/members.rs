@@ -3,7 +3,9 @@
 use std::ffi::{CString, c_char, c_int};
 use std::ptr;
 
-use crate::api::raw::Finished;
+use crate::api::admin::raw::Member;
+use crate::api::raw::{Finished, Kind, Result, Value, memory};
+use crate::api::{Call, Client, admin};
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
@@ -11,14 +13,8 @@ use crate::capi::border::strings::etcd_strings;
 use crate::capi::border::{call, future, guard, strings as string_list};
 use crate::capi::client::etcd_client;
 use crate::capi::status::etcd_status;
-use crate::client::call::Call;
-use crate::client::dispatcher::Dispatcher;
-use crate::common::error::Result;
-use crate::common::memory;
 use crate::ffi::handle::{Handle, Object};
 use crate::ffi::{handle, out, strings};
-use crate::types::member::Member;
-use crate::types::value::{Kind, Value};
 
 /// A list of cluster members. Immutable: any number of threads may read it.
 pub struct etcd_members {
@@ -98,8 +94,11 @@ pub unsafe extern "C" fn etcd_members_list(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(members, ptr::null_mut());
-    let prepare = |_| guard::present("members", members).map(|()| Call::read(Dispatcher::members_list));
-    call::run(c"members_list", client, context, error, prepare, |list, finished| put(members, &list, finished))
+    let prepare = |client: &Client| {
+        guard::present("members", members)?;
+        Ok(client.members().list())
+    };
+    call::blocking(client, context, error, prepare, |list, finished| put(members, &list, finished))
 }
 
 /// Starts etcd_members_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
@@ -108,12 +107,12 @@ pub unsafe extern "C" fn etcd_members_list_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(c"members_list", client, context, |_| Ok(Call::read(Dispatcher::members_list)))
+    call::future(client, context, |client| Ok(client.members().list()))
 }
 
-unsafe fn add(peer_url: *const c_char, is_learner: bool) -> Result<Call<Member>> {
-    let peer_url = strings::owned_text("peer_url", peer_url)?;
-    Ok(Call::write(move |dispatcher| dispatcher.members_add("peer_url", vec![peer_url], is_learner)))
+unsafe fn add(client: &Client, peer_url: *const c_char, is_learner: bool) -> Result<Call<admin::Member>> {
+    let name = if is_learner { c"members_add_learner" } else { c"members_add" };
+    Ok(client.members().add_named(name, "peer_url", vec![strings::owned_text("peer_url", peer_url)?], is_learner))
 }
 
 /// Adds a member with the given peer URL, such as "http://10.0.0.4:2380". If `added` is not NULL, it receives a list
@@ -141,14 +140,8 @@ pub unsafe extern "C" fn etcd_members_add(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(added, ptr::null_mut());
-    call::run(
-        c"members_add",
-        client,
-        context,
-        error,
-        |_| add(peer_url, false),
-        |member, finished| put(added, &[member], finished),
-    )
+    let prepare = |client: &Client| add(client, peer_url, false);
+    call::blocking(client, context, error, prepare, |member, finished| put(added, &[member], finished))
 }
 
 /// Starts etcd_members_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
@@ -158,7 +151,7 @@ pub unsafe extern "C" fn etcd_members_add_async(
     context: *const etcd_context,
     peer_url: *const c_char,
 ) -> *mut etcd_future {
-    call::start(c"members_add", client, context, |_| add(peer_url, false))
+    call::future(client, context, |client| add(client, peer_url, false))
 }
 
 /// Like etcd_members_add, but adds a learner: it receives the data, and does not count towards the quorum until
@@ -177,14 +170,8 @@ pub unsafe extern "C" fn etcd_members_add_learner(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(added, ptr::null_mut());
-    call::run(
-        c"members_add_learner",
-        client,
-        context,
-        error,
-        |_| add(peer_url, true),
-        |member, finished| put(added, &[member], finished),
-    )
+    let prepare = |client: &Client| add(client, peer_url, true);
+    call::blocking(client, context, error, prepare, |member, finished| put(added, &[member], finished))
 }
 
 /// Starts etcd_members_add_learner asynchronously; see etcd_keys_get_async. Take the result with
@@ -195,12 +182,16 @@ pub unsafe extern "C" fn etcd_members_add_learner_async(
     context: *const etcd_context,
     peer_url: *const c_char,
 ) -> *mut etcd_future {
-    call::start(c"members_add_learner", client, context, |_| add(peer_url, true))
+    call::future(client, context, |client| add(client, peer_url, true))
 }
 
-unsafe fn add_with_urls(peer_urls: *const etcd_strings, learner: c_int) -> Result<Call<Member>> {
+unsafe fn add_with_urls(
+    client: &Client,
+    peer_urls: *const etcd_strings,
+    learner: c_int,
+) -> Result<Call<admin::Member>> {
     let peer_urls = string_list::owned("peer_urls", peer_urls)?;
-    Ok(Call::write(move |dispatcher| dispatcher.members_add("peer_urls", peer_urls, learner != 0)))
+    Ok(client.members().add_named(c"members_add_with_urls", "peer_urls", peer_urls, learner != 0))
 }
 
 /// Like etcd_members_add, for a member with several peer URLs. If `learner` is nonzero, like etcd_members_add_learner.
@@ -217,10 +208,8 @@ pub unsafe extern "C" fn etcd_members_add_with_urls(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(added, ptr::null_mut());
-    let prepare = |_| add_with_urls(peer_urls, learner);
-    call::run(c"members_add_with_urls", client, context, error, prepare, |member, finished| {
-        put(added, &[member], finished)
-    })
+    let prepare = |client: &Client| add_with_urls(client, peer_urls, learner);
+    call::blocking(client, context, error, prepare, |member, finished| put(added, &[member], finished))
 }
 
 /// Starts etcd_members_add_with_urls asynchronously; see etcd_keys_get_async. Take the result with
@@ -232,12 +221,7 @@ pub unsafe extern "C" fn etcd_members_add_with_urls_async(
     peer_urls: *const etcd_strings,
     learner: c_int,
 ) -> *mut etcd_future {
-    call::start(c"members_add_with_urls", client, context, |_| add_with_urls(peer_urls, learner))
-}
-
-unsafe fn promote(member_id: *const c_char) -> Result<Call<()>> {
-    let member_id = strings::owned_text("member_id", member_id)?;
-    Ok(Call::write(|dispatcher| dispatcher.members_promote(member_id)))
+    call::future(client, context, |client| add_with_urls(client, peer_urls, learner))
 }
 
 /// Makes a learner a voting member. This call always speaks v3.
@@ -253,7 +237,13 @@ pub unsafe extern "C" fn etcd_members_promote(
     member_id: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(c"members_promote", client, context, error, |_| promote(member_id), call::no_value)
+    call::blocking(
+        client,
+        context,
+        error,
+        |client| Ok(client.members().promote_hex(strings::text("member_id", member_id)?)),
+        call::no_value,
+    )
 }
 
 /// Starts etcd_members_promote asynchronously; see etcd_keys_get_async. Take the status with etcd_future_take.
@@ -263,12 +253,7 @@ pub unsafe extern "C" fn etcd_members_promote_async(
     context: *const etcd_context,
     member_id: *const c_char,
 ) -> *mut etcd_future {
-    call::start(c"members_promote", client, context, |_| promote(member_id))
-}
-
-unsafe fn remove(member_id: *const c_char) -> Result<Call<()>> {
-    let member_id = strings::owned_text("member_id", member_id)?;
-    Ok(Call::write(|dispatcher| dispatcher.members_remove(member_id)))
+    call::future(client, context, |client| Ok(client.members().promote_hex(strings::text("member_id", member_id)?)))
 }
 
 /// Removes a member permanently: its process exits and its id is never reused. Over v2, removing an already removed
@@ -285,7 +270,13 @@ pub unsafe extern "C" fn etcd_members_remove(
     member_id: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(c"members_remove", client, context, error, |_| remove(member_id), call::no_value)
+    call::blocking(
+        client,
+        context,
+        error,
+        |client| Ok(client.members().remove_hex(strings::text("member_id", member_id)?)),
+        call::no_value,
+    )
 }
 
 /// Starts etcd_members_remove asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -295,13 +286,7 @@ pub unsafe extern "C" fn etcd_members_remove_async(
     context: *const etcd_context,
     member_id: *const c_char,
 ) -> *mut etcd_future {
-    call::start(c"members_remove", client, context, |_| remove(member_id))
-}
-
-unsafe fn update(member_id: *const c_char, peer_urls: *const etcd_strings) -> Result<Call<()>> {
-    let member_id = strings::owned_text("member_id", member_id)?;
-    let peer_urls = string_list::owned("peer_urls", peer_urls)?;
-    Ok(Call::write(|dispatcher| dispatcher.members_update(member_id, peer_urls)))
+    call::future(client, context, |client| Ok(client.members().remove_hex(strings::text("member_id", member_id)?)))
 }
 
 /// Replaces the peer URLs of a member. The URLs are copied, trimmed and sorted.
@@ -319,7 +304,17 @@ pub unsafe extern "C" fn etcd_members_update(
     peer_urls: *const etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(c"members_update", client, context, error, |_| update(member_id, peer_urls), call::no_value)
+    call::blocking(
+        client,
+        context,
+        error,
+        |client| {
+            Ok(client
+                .members()
+                .update_hex(strings::text("member_id", member_id)?, string_list::owned("peer_urls", peer_urls)?))
+        },
+        call::no_value,
+    )
 }
 
 /// Starts etcd_members_update asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -330,7 +325,11 @@ pub unsafe extern "C" fn etcd_members_update_async(
     member_id: *const c_char,
     peer_urls: *const etcd_strings,
 ) -> *mut etcd_future {
-    call::start(c"members_update", client, context, |_| update(member_id, peer_urls))
+    call::future(client, context, |client| {
+        Ok(client
+            .members()
+            .update_hex(strings::text("member_id", member_id)?, string_list::owned("peer_urls", peer_urls)?))
+    })
 }
 
 /// Gets the cluster's leader, as a list with one member. The caller frees it with etcd_members_free.
@@ -348,8 +347,11 @@ pub unsafe extern "C" fn etcd_members_leader(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(leader, ptr::null_mut());
-    let prepare = |_| guard::present("leader", leader).map(|()| Call::read(Dispatcher::members_leader));
-    call::run(c"members_leader", client, context, error, prepare, |member, finished| put(leader, &[member], finished))
+    let prepare = |client: &Client| {
+        guard::present("leader", leader)?;
+        Ok(client.members().leader())
+    };
+    call::blocking(client, context, error, prepare, |member, finished| put(leader, &[member], finished))
 }
 
 /// Starts etcd_members_leader asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
@@ -358,7 +360,7 @@ pub unsafe extern "C" fn etcd_members_leader_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(c"members_leader", client, context, |_| Ok(Call::read(Dispatcher::members_leader)))
+    call::future(client, context, |client| Ok(client.members().leader()))
 }
 
 /// Like etcd_future_take_response, for the calls that list or add members, and for etcd_members_leader_async.

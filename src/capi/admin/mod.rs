@@ -2,8 +2,8 @@
 //!
 //! Main types: `MemberText` (a member, as C reads it) and `RangeList` (the permissions of a role on ranges).
 //!
-//! Start reading at `auth.rs`, whose calls are the simplest: each is built once, for its blocking and its `_async`
-//! function.
+//! Start reading at `auth.rs`, whose calls are the simplest: a blocking function and its `_async` form make the same
+//! call of `api`.
 
 pub mod auth;
 pub mod maintenance;

@@ -4,9 +4,11 @@ use std::ffi::c_char;
 use std::ops::Range;
 use std::ptr;
 
-use bytes::Bytes;
-
 use super::roles::{ETCD_READ, ETCD_READ_WRITE, ETCD_WRITE, etcd_permission, to_permission};
+use crate::api::admin::Permission;
+use crate::api::admin::raw::RangePermission;
+use crate::api::raw::{Kind, Result, memory};
+use crate::api::{Call, Client};
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
@@ -14,14 +16,8 @@ use crate::capi::border::{call, future, guard};
 use crate::capi::client::etcd_client;
 use crate::capi::kv::arguments;
 use crate::capi::status::etcd_status;
-use crate::client::call::Call;
-use crate::common::error::Result;
-use crate::common::memory;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, strings};
-use crate::types::kv::range::KeyRange;
-use crate::types::role::{Permission, RangePermission};
-use crate::types::value::Kind;
 
 /// The key ranges of a role, each with its permission. Immutable: any number of threads may read it. Every accessor
 /// returns NULL or 0 for a NULL list, and for an index that is out of range.
@@ -70,16 +66,6 @@ fn give(ranges: &[RangePermission]) -> Result<*mut etcd_ranges> {
     Ok(handle::give(RangeList { buffer, entries }))
 }
 
-unsafe fn owned_range(
-    key: *const c_char,
-    key_len: usize,
-    end: *const c_char,
-    end_len: usize,
-) -> Result<(Bytes, Bytes)> {
-    let range = KeyRange::new(strings::bytes("key", key, key_len)?, arguments::range_end(end, end_len)?)?;
-    Ok((memory::copy_bytes(&range.key, "a key")?.into(), memory::copy_bytes(&range.end, "a key")?.into()))
-}
-
 unsafe fn bound(
     ranges: *const etcd_ranges,
     index: usize,
@@ -92,6 +78,7 @@ unsafe fn bound(
 }
 
 unsafe fn grant(
+    client: &Client,
     role: *const c_char,
     key: *const c_char,
     key_len: usize,
@@ -99,10 +86,14 @@ unsafe fn grant(
     range_end_len: usize,
     permission: etcd_permission,
 ) -> Result<Call<()>> {
-    let role = strings::owned_text("role", role)?;
-    let (key, range_end) = owned_range(key, key_len, range_end, range_end_len)?;
-    let granted = RangePermission { key, range_end, permission: to_permission(permission)? };
-    Ok(Call::write(|dispatcher| dispatcher.auth_role_grant_range(role, granted)))
+    let role = strings::text("role", role)?;
+    let key = strings::bytes("key", key, key_len)?;
+    Ok(client.roles().grant_bounds(
+        role,
+        key,
+        arguments::range_end(range_end, range_end_len)?,
+        to_permission(permission)?,
+    ))
 }
 
 /// Grants a role a permission on the keys from `key` up to but excluding `range_end`. NULL and 0 mean only `key`; NULL
@@ -128,8 +119,13 @@ pub unsafe extern "C" fn etcd_auth_role_grant_range(
     permission: etcd_permission,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let prepare = |_| grant(role, key, key_len, range_end, range_end_len, permission);
-    call::run(c"auth_role_grant_range", client, context, error, prepare, call::no_value)
+    call::blocking(
+        client,
+        context,
+        error,
+        |client| grant(client, role, key, key_len, range_end, range_end_len, permission),
+        call::no_value,
+    )
 }
 
 /// Starts etcd_auth_role_grant_range asynchronously; see etcd_keys_get_async. Take the status with etcd_future_take.
@@ -144,21 +140,20 @@ pub unsafe extern "C" fn etcd_auth_role_grant_range_async(
     range_end_len: usize,
     permission: etcd_permission,
 ) -> *mut etcd_future {
-    call::start(c"auth_role_grant_range", client, context, |_| {
-        grant(role, key, key_len, range_end, range_end_len, permission)
-    })
+    call::future(client, context, |client| grant(client, role, key, key_len, range_end, range_end_len, permission))
 }
 
 unsafe fn revoke(
+    client: &Client,
     role: *const c_char,
     key: *const c_char,
     key_len: usize,
     range_end: *const c_char,
     range_end_len: usize,
 ) -> Result<Call<()>> {
-    let role = strings::owned_text("role", role)?;
-    let (key, range_end) = owned_range(key, key_len, range_end, range_end_len)?;
-    Ok(Call::write(|dispatcher| dispatcher.auth_role_revoke_range(role, key, range_end)))
+    let role = strings::text("role", role)?;
+    let key = strings::bytes("key", key, key_len)?;
+    Ok(client.roles().revoke_bounds(role, key, arguments::range_end(range_end, range_end_len)?))
 }
 
 /// Revokes a role's permission on exactly this range.
@@ -176,8 +171,13 @@ pub unsafe extern "C" fn etcd_auth_role_revoke_range(
     range_end_len: usize,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let prepare = |_| revoke(role, key, key_len, range_end, range_end_len);
-    call::run(c"auth_role_revoke_range", client, context, error, prepare, call::no_value)
+    call::blocking(
+        client,
+        context,
+        error,
+        |client| revoke(client, role, key, key_len, range_end, range_end_len),
+        call::no_value,
+    )
 }
 
 /// Starts etcd_auth_role_revoke_range asynchronously; see etcd_keys_get_async. Take the status with etcd_future_take.
@@ -191,12 +191,7 @@ pub unsafe extern "C" fn etcd_auth_role_revoke_range_async(
     range_end: *const c_char,
     range_end_len: usize,
 ) -> *mut etcd_future {
-    call::start(c"auth_role_revoke_range", client, context, |_| revoke(role, key, key_len, range_end, range_end_len))
-}
-
-unsafe fn list(role: *const c_char) -> Result<Call<Vec<RangePermission>>> {
-    let role = strings::owned_text("role", role)?;
-    Ok(Call::read(|dispatcher| dispatcher.auth_role_ranges(role)))
+    call::future(client, context, |client| revoke(client, role, key, key_len, range_end, range_end_len))
 }
 
 /// Lists the ranges of a role, ordered by key. If `ranges` is not NULL, the caller frees the list with etcd_ranges_free.
@@ -214,14 +209,8 @@ pub unsafe extern "C" fn etcd_auth_role_ranges(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(ranges, ptr::null_mut());
-    call::run(
-        c"auth_role_ranges",
-        client,
-        context,
-        error,
-        |_| list(role),
-        |granted, _| out::put_with(ranges, || give(&granted)),
-    )
+    let prepare = |client: &Client| Ok(client.roles().ranges(strings::text("role", role)?));
+    call::blocking(client, context, error, prepare, |granted, _| out::put_with(ranges, || give(&granted)))
 }
 
 /// Starts etcd_auth_role_ranges asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_ranges.
@@ -231,7 +220,7 @@ pub unsafe extern "C" fn etcd_auth_role_ranges_async(
     context: *const etcd_context,
     role: *const c_char,
 ) -> *mut etcd_future {
-    call::start(c"auth_role_ranges", client, context, |_| list(role))
+    call::future(client, context, |client| Ok(client.roles().ranges(strings::text("role", role)?)))
 }
 
 /// Like etcd_future_take_response, for etcd_auth_role_ranges_async. `ranges` may be NULL; otherwise the caller frees it

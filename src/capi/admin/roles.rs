@@ -3,6 +3,9 @@
 use std::ffi::c_char;
 use std::ptr;
 
+use crate::api::admin::{Permission, RolePrefixes};
+use crate::api::raw::{Error, Kind, Result};
+use crate::api::{Call, Client};
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
@@ -10,12 +13,7 @@ use crate::capi::border::strings::etcd_strings;
 use crate::capi::border::{call, future, guard, strings as string_list};
 use crate::capi::client::etcd_client;
 use crate::capi::status::etcd_status;
-use crate::client::call::Call;
-use crate::client::dispatcher::Dispatcher;
-use crate::common::error::{Error, Result};
 use crate::ffi::{handle, out, strings};
-use crate::types::role::{Permission, RolePrefixes};
-use crate::types::value::Kind;
 
 /// The permission to grant or revoke: ETCD_READ, ETCD_WRITE or ETCD_READ_WRITE.
 pub type etcd_permission = i32;
@@ -36,11 +34,6 @@ pub(super) fn to_permission(number: etcd_permission) -> Result<Permission> {
     }
 }
 
-unsafe fn add(role: *const c_char) -> Result<Call<()>> {
-    let role = strings::owned_text("role", role)?;
-    Ok(Call::write(|dispatcher| dispatcher.auth_role_add(role)))
-}
-
 /// Adds a role without permissions. Role names follow the same rules as user names.
 ///
 /// Statuses as for etcd_auth_enable.
@@ -54,7 +47,13 @@ pub unsafe extern "C" fn etcd_auth_role_add(
     role: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(c"auth_role_add", client, context, error, |_| add(role), call::no_value)
+    call::blocking(
+        client,
+        context,
+        error,
+        |client| Ok(client.roles().add(strings::text("role", role)?)),
+        call::no_value,
+    )
 }
 
 /// Starts etcd_auth_role_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -64,12 +63,7 @@ pub unsafe extern "C" fn etcd_auth_role_add_async(
     context: *const etcd_context,
     role: *const c_char,
 ) -> *mut etcd_future {
-    call::start(c"auth_role_add", client, context, |_| add(role))
-}
-
-unsafe fn remove(role: *const c_char) -> Result<Call<()>> {
-    let role = strings::owned_text("role", role)?;
-    Ok(Call::write(|dispatcher| dispatcher.auth_role_remove(role)))
+    call::future(client, context, |client| Ok(client.roles().add(strings::text("role", role)?)))
 }
 
 /// Removes a role. Over v2, users who have the role keep its name, and etcd_auth_user_get fails for them until it is
@@ -85,7 +79,13 @@ pub unsafe extern "C" fn etcd_auth_role_remove(
     role: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(c"auth_role_remove", client, context, error, |_| remove(role), call::no_value)
+    call::blocking(
+        client,
+        context,
+        error,
+        |client| Ok(client.roles().remove(strings::text("role", role)?)),
+        call::no_value,
+    )
 }
 
 /// Starts etcd_auth_role_remove asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -95,18 +95,13 @@ pub unsafe extern "C" fn etcd_auth_role_remove_async(
     context: *const etcd_context,
     role: *const c_char,
 ) -> *mut etcd_future {
-    call::start(c"auth_role_remove", client, context, |_| remove(role))
+    call::future(client, context, |client| Ok(client.roles().remove(strings::text("role", role)?)))
 }
 
 unsafe fn put_prefixes(prefixes: &RolePrefixes, outputs: [*mut *mut etcd_strings; 2]) -> Result<()> {
     // Both first, so that a failure hands over neither.
     let lists = [string_list::c_strings(&prefixes.read)?, string_list::c_strings(&prefixes.write)?];
     outputs.into_iter().zip(lists).try_for_each(|(output, list)| out::put_with(output, || Ok(handle::give(list))))
-}
-
-unsafe fn get(role: *const c_char) -> Result<Call<RolePrefixes>> {
-    let role = strings::owned_text("role", role)?;
-    Ok(Call::read(|dispatcher| dispatcher.auth_role_get(role)))
 }
 
 /// Lists the keys that a role may read and write. Each entry is a key, or a prefix that ends in "*". A v3 range that is
@@ -128,14 +123,10 @@ pub unsafe extern "C" fn etcd_auth_role_get(
 ) -> etcd_status {
     out::put(read_prefixes, ptr::null_mut());
     out::put(write_prefixes, ptr::null_mut());
-    call::run(
-        c"auth_role_get",
-        client,
-        context,
-        error,
-        |_| get(role),
-        |prefixes, _| put_prefixes(&prefixes, [read_prefixes, write_prefixes]),
-    )
+    let prepare = |client: &Client| Ok(client.roles().paths(strings::text("role", role)?));
+    call::blocking(client, context, error, prepare, |prefixes, _| {
+        put_prefixes(&prefixes, [read_prefixes, write_prefixes])
+    })
 }
 
 /// Starts etcd_auth_role_get asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_prefixes.
@@ -145,7 +136,7 @@ pub unsafe extern "C" fn etcd_auth_role_get_async(
     context: *const etcd_context,
     role: *const c_char,
 ) -> *mut etcd_future {
-    call::start(c"auth_role_get", client, context, |_| get(role))
+    call::future(client, context, |client| Ok(client.roles().paths(strings::text("role", role)?)))
 }
 
 /// Lists the names of all roles, including the built-in role root. The caller frees the list with etcd_strings_free.
@@ -161,8 +152,11 @@ pub unsafe extern "C" fn etcd_auth_role_list(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(roles, ptr::null_mut());
-    let prepare = |_| guard::present("roles", roles).map(|()| Call::read(Dispatcher::auth_role_list));
-    call::run(c"auth_role_list", client, context, error, prepare, |names, _| string_list::put(roles, &names))
+    let prepare = |client: &Client| {
+        guard::present("roles", roles)?;
+        Ok(client.roles().list())
+    };
+    call::blocking(client, context, error, prepare, |names, _| string_list::put(roles, &names))
 }
 
 /// Starts etcd_auth_role_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_strings.
@@ -171,14 +165,17 @@ pub unsafe extern "C" fn etcd_auth_role_list_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(c"auth_role_list", client, context, |_| Ok(Call::read(Dispatcher::auth_role_list)))
+    call::future(client, context, |client| Ok(client.roles().list()))
 }
 
-unsafe fn grant(role: *const c_char, prefixes: *const etcd_strings, permission: etcd_permission) -> Result<Call<()>> {
-    let role = strings::owned_text("role", role)?;
-    let prefixes = string_list::owned("prefixes", prefixes)?;
-    let permission = to_permission(permission)?;
-    Ok(Call::write(move |dispatcher| dispatcher.auth_role_grant(role, prefixes, permission)))
+unsafe fn grant(
+    client: &Client,
+    role: *const c_char,
+    prefixes: *const etcd_strings,
+    permission: etcd_permission,
+) -> Result<Call<()>> {
+    let role = strings::text("role", role)?;
+    Ok(client.roles().grant_paths(role, string_list::owned("prefixes", prefixes)?, to_permission(permission)?))
 }
 
 /// Grants a role permission to read or write keys. "/a" matches that key only, "/a*" matches every key with that
@@ -201,7 +198,7 @@ pub unsafe extern "C" fn etcd_auth_role_grant_kv(
     permission: etcd_permission,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(c"auth_role_grant_kv", client, context, error, |_| grant(role, prefixes, permission), call::no_value)
+    call::blocking(client, context, error, |client| grant(client, role, prefixes, permission), call::no_value)
 }
 
 /// Starts etcd_auth_role_grant_kv asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -213,14 +210,17 @@ pub unsafe extern "C" fn etcd_auth_role_grant_kv_async(
     prefixes: *const etcd_strings,
     permission: etcd_permission,
 ) -> *mut etcd_future {
-    call::start(c"auth_role_grant_kv", client, context, |_| grant(role, prefixes, permission))
+    call::future(client, context, |client| grant(client, role, prefixes, permission))
 }
 
-unsafe fn revoke(role: *const c_char, prefixes: *const etcd_strings, permission: etcd_permission) -> Result<Call<()>> {
-    let role = strings::owned_text("role", role)?;
-    let prefixes = string_list::owned("prefixes", prefixes)?;
-    let permission = to_permission(permission)?;
-    Ok(Call::write(move |dispatcher| dispatcher.auth_role_revoke(role, prefixes, permission)))
+unsafe fn revoke(
+    client: &Client,
+    role: *const c_char,
+    prefixes: *const etcd_strings,
+    permission: etcd_permission,
+) -> Result<Call<()>> {
+    let role = strings::text("role", role)?;
+    Ok(client.roles().revoke_paths(role, string_list::owned("prefixes", prefixes)?, to_permission(permission)?))
 }
 
 /// Revokes permissions from a role. Permissions that the role does not have are ignored, provided that it has at least
@@ -238,7 +238,7 @@ pub unsafe extern "C" fn etcd_auth_role_revoke_kv(
     permission: etcd_permission,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(c"auth_role_revoke_kv", client, context, error, |_| revoke(role, prefixes, permission), call::no_value)
+    call::blocking(client, context, error, |client| revoke(client, role, prefixes, permission), call::no_value)
 }
 
 /// Starts etcd_auth_role_revoke_kv asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -250,7 +250,7 @@ pub unsafe extern "C" fn etcd_auth_role_revoke_kv_async(
     prefixes: *const etcd_strings,
     permission: etcd_permission,
 ) -> *mut etcd_future {
-    call::start(c"auth_role_revoke_kv", client, context, |_| revoke(role, prefixes, permission))
+    call::future(client, context, |client| revoke(client, role, prefixes, permission))
 }
 
 /// Like etcd_future_take_response, for etcd_auth_role_get_async. Either output may be NULL. The caller frees both lists

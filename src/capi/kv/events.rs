@@ -8,19 +8,15 @@ use bytes::Bytes;
 use once_cell::race::OnceBox;
 
 use super::arguments::{ETCD_EVENT_DELETE, ETCD_EVENT_PUT, etcd_event_type};
+use crate::api::kv::raw::{EVENTS, Events, pack_with_types};
+use crate::api::raw::{Claim, Kind, Packed, Result, memory};
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
 use crate::capi::border::key_value::{EntryView, etcd_kv};
 use crate::capi::border::{future, guard, key_value};
 use crate::capi::status::etcd_status;
-use crate::common::error::Result;
-use crate::common::memory;
 use crate::ffi::handle::{Handle, Object};
 use crate::ffi::{handle, out};
-use crate::types::kv::events::{EVENTS, Events};
-use crate::types::kv::response::pack_with_types;
-use crate::types::packed::Packed;
-use crate::types::value::{Claim, Kind};
 
 /// A batch of an etcd_kv_watcher: the whole state, or all changes of one or more revisions, in order. Its key-values
 /// are borrowed from it. Immutable: any number of threads may read it. Every accessor accepts NULL and then returns

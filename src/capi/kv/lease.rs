@@ -3,28 +3,22 @@
 use std::ffi::{c_char, c_int};
 use std::ptr;
 
+use crate::api::Client;
+use crate::api::lease::raw::{LeaseInfo, Term};
+use crate::api::raw::{Kind, Result, to_ms};
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
 use crate::capi::border::{call, future, guard};
 use crate::capi::client::etcd_client;
 use crate::capi::status::etcd_status;
-use crate::client::call::Call;
-use crate::client::kv::{lease_call, lease_grant};
-use crate::common::error::Result;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out};
-use crate::types::lease::{LeaseCall, LeaseInfo, Term, to_ms, ttl_seconds};
-use crate::types::value::{Kind, Value};
 
 unsafe fn put_term(term: Term, lease: *mut i64, ttl_ms: *mut i64) -> Result<()> {
     out::put(lease, term.id);
     out::put(ttl_ms, to_ms(term.ttl));
     Ok(())
-}
-
-fn grant(ttl_ms: i64, id: i64) -> Result<Call<Term>> {
-    lease_grant(id, ttl_seconds(ttl_ms)?)
 }
 
 /// Grants a lease, which expires after `ttl_ms` milliseconds unless it is renewed. Keys that are put with the lease
@@ -55,14 +49,8 @@ pub unsafe extern "C" fn etcd_lease_grant(
 ) -> etcd_status {
     out::put(lease, 0);
     out::put(granted_ttl_ms, 0);
-    call::run(
-        c"lease_grant",
-        client,
-        context,
-        error,
-        |_| grant(ttl_ms, id_or_0),
-        |term, _| put_term(term, lease, granted_ttl_ms),
-    )
+    let prepare = |client: &Client| Ok(client.leases().grant_ms(ttl_ms, id_or_0));
+    call::blocking(client, context, error, prepare, |term, _| put_term(term, lease, granted_ttl_ms))
 }
 
 /// Starts etcd_lease_grant asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_lease. The
@@ -74,11 +62,7 @@ pub unsafe extern "C" fn etcd_lease_grant_async(
     ttl_ms: i64,
     id_or_0: i64,
 ) -> *mut etcd_future {
-    call::start(c"lease_grant", client, context, |_| grant(ttl_ms, id_or_0))
-}
-
-fn revoke(lease: i64) -> Call<()> {
-    lease_call(LeaseCall::Revoke(lease), |_| Ok(()))
+    call::future(client, context, |client| Ok(client.leases().grant_ms(ttl_ms, id_or_0)))
 }
 
 /// Ends a lease and deletes its keys. The context, threads and other statuses are as for etcd_lease_grant.
@@ -95,7 +79,7 @@ pub unsafe extern "C" fn etcd_lease_revoke(
     lease: i64,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(c"lease_revoke", client, context, error, |_| Ok(revoke(lease)), call::no_value)
+    call::blocking(client, context, error, |client| Ok(client.leases().revoke(lease)), call::no_value)
 }
 
 /// Starts etcd_lease_revoke asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take. The caller
@@ -106,11 +90,7 @@ pub unsafe extern "C" fn etcd_lease_revoke_async(
     context: *const etcd_context,
     lease: i64,
 ) -> *mut etcd_future {
-    call::start(c"lease_revoke", client, context, |_| Ok(revoke(lease)))
-}
-
-fn keep_alive(lease: i64) -> Call<Term> {
-    lease_call(LeaseCall::KeepAlive(lease), Value::into_object)
+    call::future(client, context, |client| Ok(client.leases().revoke(lease)))
 }
 
 /// Renews a lease once. `*ttl_ms` receives its TTL in milliseconds, or 0 after a failure; `ttl_ms` may be NULL. Count
@@ -128,14 +108,8 @@ pub unsafe extern "C" fn etcd_lease_keep_alive(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(ttl_ms, 0);
-    call::run(
-        c"lease_keep_alive",
-        client,
-        context,
-        error,
-        |_| Ok(keep_alive(lease)),
-        |term, _| put_term(term, ptr::null_mut(), ttl_ms),
-    )
+    let prepare = |client: &Client| Ok(client.leases().keep_alive(lease));
+    call::blocking(client, context, error, prepare, |term, _| put_term(term, ptr::null_mut(), ttl_ms))
 }
 
 /// Starts etcd_lease_keep_alive asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_lease. The
@@ -146,7 +120,7 @@ pub unsafe extern "C" fn etcd_lease_keep_alive_async(
     context: *const etcd_context,
     lease: i64,
 ) -> *mut etcd_future {
-    call::start(c"lease_keep_alive", client, context, |_| Ok(keep_alive(lease)))
+    call::future(client, context, |client| Ok(client.leases().keep_alive(lease)))
 }
 
 /// Reads how long a lease lasts. If `keys` is not 0, also lists those of its keys that are in the client's namespace.
@@ -165,11 +139,8 @@ pub unsafe extern "C" fn etcd_lease_get(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(info, ptr::null_mut());
-    call::run(c"lease_get", client, context, error, |_| Ok(get(lease, keys)), |found, _| put_info(found, info))
-}
-
-fn get(lease: i64, keys: c_int) -> Call<LeaseInfo> {
-    lease_call(LeaseCall::Get { id: lease, with_keys: keys != 0 }, Value::into_object)
+    let prepare = |client: &Client| Ok(client.leases().read(lease, keys != 0));
+    call::blocking(client, context, error, prepare, |found, _| put_info(found, info))
 }
 
 unsafe fn put_info(found: LeaseInfo, info: *mut *mut etcd_lease_info) -> Result<()> {
@@ -185,7 +156,7 @@ pub unsafe extern "C" fn etcd_lease_get_async(
     lease: i64,
     keys: c_int,
 ) -> *mut etcd_future {
-    call::start(c"lease_get", client, context, |_| Ok(get(lease, keys)))
+    call::future(client, context, |client| Ok(client.leases().read(lease, keys != 0)))
 }
 
 /// Like etcd_future_take_response, for etcd_lease_get_async. `info` may be NULL; otherwise the caller frees it with
@@ -203,10 +174,6 @@ pub unsafe extern "C" fn etcd_future_take_lease_info(
     future::take(future, Some(Kind::LeaseInfo), error, |value, _| put_info(value.into_object()?, info))
 }
 
-fn list() -> Call<Vec<i64>> {
-    lease_call(LeaseCall::List, Value::into_object)
-}
-
 /// Lists the leases of the cluster as one member knows them, so the list can lag behind. `leases` may be NULL;
 /// otherwise the caller frees it with etcd_leases_free. The context, threads and other statuses are as for
 /// etcd_lease_grant.
@@ -220,14 +187,8 @@ pub unsafe extern "C" fn etcd_lease_list(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(leases, ptr::null_mut());
-    call::run(
-        c"lease_list",
-        client,
-        context,
-        error,
-        |_| Ok(list()),
-        |ids, _| out::put_with(leases, || Ok(handle::give(ids))),
-    )
+    let prepare = |client: &Client| Ok(client.leases().list());
+    call::blocking(client, context, error, prepare, |ids, _| out::put_with(leases, || Ok(handle::give(ids))))
 }
 
 /// Starts etcd_lease_list asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_leases.
@@ -236,7 +197,7 @@ pub unsafe extern "C" fn etcd_lease_list_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(c"lease_list", client, context, |_| Ok(list()))
+    call::future(client, context, |client| Ok(client.leases().list()))
 }
 
 /// Like etcd_future_take_response, for etcd_lease_list_async. `leases` may be NULL; otherwise the caller frees it with

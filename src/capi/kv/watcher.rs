@@ -2,29 +2,25 @@
 
 use std::ffi::{c_char, c_int, c_void};
 use std::ptr;
-use std::sync::Arc;
 
 use super::events::{EventsView, etcd_kv_events};
 use super::{arguments, events};
 use crate::api::Client;
+use crate::api::kv::WatchOptions;
+use crate::api::kv::raw::KvSource;
+use crate::api::raw::{Error, Kind, Watch, timeout_from_ms};
 use crate::capi::border::builder::Builder;
-use crate::capi::border::call::Subject;
+use crate::capi::border::call::Owner;
 use crate::capi::border::context::etcd_context;
-use crate::capi::border::error::{ErrorText, etcd_error};
+use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
 use crate::capi::border::queue::{UserData, etcd_drop_fn, etcd_queue};
 use crate::capi::border::{builder, call, guard, queue};
 use crate::capi::client::etcd_client;
+use crate::capi::keys::watcher::invoke;
 use crate::capi::status::etcd_status;
-use crate::client::watcher::kv::KvWatcher;
-use crate::cluster::config::timeout_from_ms;
-use crate::common::error::{Error, Result};
-use crate::ffi::handle::{Handle, Object};
+use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, strings};
-use crate::rt::callback;
-use crate::rt::callback::target::CallbackTarget;
-use crate::types::kv::options::WatcherOptions;
-use crate::types::value::Kind;
 
 /// A watch on one key or range of etcd v3. Keeps its client alive. May be used from many threads at once, but only one
 /// call at a time can wait for events. All watchers of a client share one stream.
@@ -32,29 +28,21 @@ pub struct etcd_kv_watcher {
     _opaque: [u8; 0],
 }
 
-/// Calls clone it, so that a concurrent free only ends their wait.
-#[derive(Clone)]
-pub struct KvWatcherHandle {
-    client: Client,
-    watcher: Arc<KvWatcher>,
-}
-
 impl Handle for etcd_kv_watcher {
-    type Value = KvWatcherHandle;
+    type Value = Watch<KvSource>;
     type Storage = handle::Boxed;
     const TAG: u64 = 0x656b_7677_6174_6368;
 
-    fn is_inherited(watcher: &KvWatcherHandle) -> bool {
-        watcher.client.is_inherited()
+    fn is_inherited(watcher: &Watch<KvSource>) -> bool {
+        watcher.client().is_inherited()
     }
 }
 
-impl Subject for etcd_kv_watcher {
-    const ARGUMENT: &str = "watcher";
-    type Object = Arc<KvWatcher>;
+impl Owner for etcd_kv_watcher {
+    const NAME: &str = "watcher";
 
-    fn share(handle: &KvWatcherHandle) -> (Client, Arc<KvWatcher>) {
-        (handle.client.clone(), handle.watcher.clone())
+    fn client(watcher: &Watch<KvSource>) -> &Client {
+        watcher.client()
     }
 }
 
@@ -84,11 +72,11 @@ pub unsafe extern "C" fn etcd_kv_watcher_new(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(watcher, ptr::null_mut());
-    call::with(client, ptr::null(), error, |owner, _| {
+    call::direct(client, ptr::null(), error, |client, _| {
         guard::present("watcher", watcher)?;
-        let (key, options) = (strings::bytes("key", key, key_len)?, builder::optional("options", options)?);
-        let new = KvWatcher::new(owner.core().clone(), key, options.unwrap_or(&WatcherOptions::default()))?;
-        out::put(watcher, handle::give(KvWatcherHandle { client: owner, watcher: Arc::new(new) }));
+        let key = strings::bytes("key", key, key_len)?;
+        let new = builder::with_options(options, |options| client.kv().new_watch(key, options))??;
+        out::put(watcher, handle::give(new));
         Ok(())
     })
 }
@@ -106,7 +94,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_ready(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::with(watcher, context, error, |watcher, context| watcher.ready(context))
+    call::direct(watcher, context, error, |watcher, context| watcher.wait_until_ready(context))
 }
 
 /// Starts etcd_kv_watcher_ready asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take. The caller
@@ -116,7 +104,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_ready_async(
     watcher: *mut etcd_kv_watcher,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start_wait(watcher, context, |watcher| Ok(watcher.ready_call()))
+    call::future(watcher, context, |watcher| Ok(watcher.ready()))
 }
 
 /// Waits for the next batch. If `events` is NULL, the batch is skipped. The caller frees it with etcd_kv_events_free. A
@@ -156,8 +144,8 @@ pub unsafe extern "C" fn etcd_kv_watcher_next(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(events, ptr::null_mut());
-    call::with(watcher, context, error, |watcher, context| {
-        watcher.next(context, &mut |batch| events::put(events, batch))
+    call::direct(watcher, context, error, |watcher, context| {
+        watcher.wait_for_next(context, &mut |batch| events::put(events, batch))
     })
 }
 
@@ -172,7 +160,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_next_async(
     watcher: *mut etcd_kv_watcher,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::new_future(Kind::KvEvents, watcher, context, |_, watcher, context| watcher.start_next(context))
+    call::next_future(Kind::KvEvents, watcher, context, |watcher, context| watcher.start_next(Kind::KvEvents, context))
 }
 
 /// Starts the watch and calls `fn` with user_data for each batch and error, in order and never concurrently. It runs
@@ -199,36 +187,12 @@ pub unsafe extern "C" fn etcd_kv_watcher_start(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     let user_data = UserData::new(user_data, drop);
-    guard::fallible(error, || {
-        let handle = guard::required("watcher", watcher.cast_const())?.clone();
-        let KvWatcherHandle { client, watcher } = handle.clone();
+    call::direct(watcher, ptr::null(), error, |watcher, _| {
         let function = r#fn.ok_or_else(|| Error::invalid_argument("fn", "is NULL"))?;
-        let deliver = move |event: Result<()>| {
-            let has_batch = event.is_ok();
-            let result = handle.callback_argument(event);
-            let failure = result.as_ref().err().filter(|_| has_batch).map(Error::status);
-            let result = result.map_err(|error| Object::borrowed::<etcd_error>(ErrorText::new(error)));
-            let events = result.as_ref().ok().and_then(Option::as_ref).map_or(ptr::null(), handle::inside);
-            let error = result.as_ref().err().map_or(ptr::null(), handle::inside);
-            // SAFETY: the application registered the function with this user data, and both objects outlive the call.
-            callback::call(|| unsafe { function(user_data.pointer(), events, error) });
-            failure
-        };
-        client.call(|client| {
-            watcher.start(CallbackTarget::new(queue::optional(queue)?, client.callbacks().clone()), deliver)
+        watcher.deliver(queue::optional(queue)?, EventsView::new, move |batch| {
+            invoke::<etcd_kv_events>(function, &user_data, batch);
         })
     })
-}
-
-impl KvWatcherHandle {
-    /// Takes the batch that `event` announces. It is marked as borrowed, so freeing it does nothing.
-    fn callback_argument(&self, event: Result<()>) -> Result<Option<Object<Arc<EventsView>>>> {
-        let mut view = None;
-        self.client.poison_on_panic(|| {
-            event.and_then(|()| self.watcher.take(&mut |batch| EventsView::new(batch).map(|new| view = Some(new))))
-        })?;
-        Ok(view.map(Object::borrowed::<etcd_kv_events>))
-    }
 }
 
 /// Stops the watch permanently. Waiting and later calls return ETCD_ERR_CLOSED, and the callback is not called again.
@@ -241,10 +205,7 @@ impl KvWatcherHandle {
 /// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_watcher_stop(watcher: *mut etcd_kv_watcher, timeout_ms: i64) -> etcd_status {
-    guard::status(|| {
-        let KvWatcherHandle { client, watcher } = guard::required("watcher", watcher.cast_const())?.clone();
-        client.call_even_if_poisoned(|_| watcher.stop(timeout_from_ms("timeout_ms", timeout_ms)?))
-    })
+    guard::status(|| guard::required("watcher", watcher.cast_const())?.stop(timeout_ms))
 }
 
 /// Returns the revision up to which all changes were delivered. Save it to resume later with
@@ -259,8 +220,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_stop(watcher: *mut etcd_kv_watcher, tim
 /// from any thread, also after the watcher has ended.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_watcher_revision(watcher: *const etcd_kv_watcher) -> i64 {
-    let handle = handle::borrow(watcher).filter(|handle| !handle.client.is_inherited());
-    guard::infallible(0, || handle.map_or(0, |handle| handle.watcher.revision()))
+    guard::infallible(None, || handle::borrow(watcher)?.revision()).unwrap_or(0)
 }
 
 /// Stops the watch and frees the watcher. NULL is ignored. Never blocks: a call that waits on another thread or in a
@@ -268,9 +228,6 @@ pub unsafe extern "C" fn etcd_kv_watcher_revision(watcher: *const etcd_kv_watche
 /// watcher is left untouched.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_watcher_free(watcher: *mut etcd_kv_watcher) {
-    if let Some(handle) = handle::borrow(watcher.cast_const()).filter(|handle| !handle.client.is_inherited()) {
-        guard::infallible((), || handle.watcher.end());
-    }
     guard::free(watcher)
 }
 
@@ -281,7 +238,7 @@ pub struct etcd_kv_watcher_options {
 }
 
 impl Handle for etcd_kv_watcher_options {
-    type Value = Builder<WatcherOptions>;
+    type Value = Builder<WatchOptions>;
     type Storage = handle::Boxed;
     const TAG: u64 = 0x656b_7677_6174_6f70;
 }
@@ -309,7 +266,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_prefix(
     options: *mut etcd_kv_watcher_options,
     on: c_int,
 ) -> etcd_status {
-    builder::set(options, |options| options.range.prefix = on != 0)
+    builder::set(options, |options| options.raw.range.prefix = on != 0)
 }
 
 /// If `on` is nonzero, watches the key and all greater keys, in byte order. An empty key then means all keys.
@@ -320,7 +277,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_from_key(
     options: *mut etcd_kv_watcher_options,
     on: c_int,
 ) -> etcd_status {
-    builder::set(options, |options| options.range.from_key = on != 0)
+    builder::set(options, |options| options.raw.range.from_key = on != 0)
 }
 
 /// Watches the keys from the key up to but excluding `range_end`, in byte order. NULL with length 0, the default, means
@@ -336,7 +293,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_range_end(
     range_end_len: usize,
 ) -> etcd_status {
     builder::change(options, "«etcd_kv_watcher_options_set_range_end»", |options| {
-        options.range.set_end(arguments::range_end(range_end, range_end_len)?)
+        options.raw.range.set_end(arguments::range_end(range_end, range_end_len)?)
     })
 }
 
@@ -350,7 +307,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_after_revision(
     revision: i64,
 ) -> etcd_status {
     builder::change(options, "«etcd_kv_watcher_options_set_after_revision»", |options| {
-        options.settings.set_after_revision(revision)
+        options.raw.settings.set_after_revision(revision)
     })
 }
 
@@ -366,7 +323,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_start_revision(
     revision: i64,
 ) -> etcd_status {
     builder::change(options, "«etcd_kv_watcher_options_set_start_revision»", |options| {
-        options.settings.set_start_revision(revision)
+        options.raw.settings.set_start_revision(revision)
     })
 }
 
@@ -381,7 +338,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_state(
     options: *mut etcd_kv_watcher_options,
     on: c_int,
 ) -> etcd_status {
-    builder::set(options, |options| options.settings.state = on != 0)
+    builder::set(options, |options| options.raw.settings.state = on != 0)
 }
 
 /// If `on` is nonzero, each change has the key-value before it: see etcd_kv_events_prev_kv. Default: 0.
@@ -392,7 +349,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_prev_kv(
     options: *mut etcd_kv_watcher_options,
     on: c_int,
 ) -> etcd_status {
-    builder::set(options, |options| options.settings.prev_kv = on != 0)
+    builder::set(options, |options| options.raw.settings.prev_kv = on != 0)
 }
 
 /// If `on` is nonzero, etcd omits the changes that are puts. A state is still whole. Default: 0.
@@ -403,7 +360,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_skip_puts(
     options: *mut etcd_kv_watcher_options,
     on: c_int,
 ) -> etcd_status {
-    builder::set(options, |options| options.settings.skip_puts = on != 0)
+    builder::set(options, |options| options.raw.settings.skip_puts = on != 0)
 }
 
 /// If `on` is nonzero, etcd omits the changes that are deletes. Default: 0.
@@ -414,7 +371,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_skip_deletes(
     options: *mut etcd_kv_watcher_options,
     on: c_int,
 ) -> etcd_status {
-    builder::set(options, |options| options.settings.skip_deletes = on != 0)
+    builder::set(options, |options| options.raw.settings.skip_deletes = on != 0)
 }
 
 /// Sets the time, in milliseconds, within which the watch leaves a member that is stopped, unreachable or cut off from
@@ -428,7 +385,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_idle_timeout_ms(
     ms: i64,
 ) -> etcd_status {
     builder::change(options, "«etcd_kv_watcher_options_set_idle_timeout_ms»", |options| {
-        options.settings.idle_timeout = timeout_from_ms("ms", ms)?;
+        options.raw.settings.idle_timeout = timeout_from_ms("ms", ms)?;
         Ok(())
     })
 }

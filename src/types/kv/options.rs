@@ -136,7 +136,7 @@ pub fn non_negative(argument: &str, number: i64) -> Result<i64> {
     Ok(number)
 }
 
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct WatcherOptions {
     pub range: RangeOptions,
     pub settings: WatchSettings,

@@ -1,1 +1,0 @@
-//! Watchers of the v3 API.

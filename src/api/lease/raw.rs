@@ -1,0 +1,3 @@
+//! The plain types that `capi` converts.
+
+pub(crate) use crate::types::lease::{LeaseInfo, Term};
