@@ -11,22 +11,20 @@ const FOLDERS: [&str; 13] =
     ["common", "ffi", "rt", "types", "net", "cluster", "v2", "v3", "compat", "client", "recipes", "api", "capi"];
 
 /// Imports that are forbidden although the order allows them.
-const FORBIDDEN: [(&str, &str); 8] = [
-    ("types", "ffi"),
-    ("types", "rt"),
-    ("v3", "v2"),
-    ("compat", "v2"),
-    ("recipes", "v2"),
-    ("capi", "v2"),
-    ("capi", "v3"),
-    ("capi", "compat"),
-];
+const FORBIDDEN: [(&str, &str); 5] =
+    [("types", "ffi"), ("types", "rt"), ("v3", "v2"), ("compat", "v2"), ("recipes", "v2")];
+
+/// All that `capi` may import, because it only converts.
+const FOR_CAPI: [&str; 3] = ["ffi", "api", "capi"];
 
 const PUBLIC_MODULES: [&str; 2] = ["capi", "testing"];
 
 const FOLDERS_WITH_UNSAFE: [&str; 2] = ["ffi", "capi"];
 
 fn may_import(from: &str, to: &str) -> bool {
+    if from == "capi" {
+        return FOR_CAPI.contains(&to);
+    }
     let rank = |name| FOLDERS.iter().position(|folder| *folder == name);
     rank(to).is_some() && rank(to) <= rank(from) && !FORBIDDEN.contains(&(from, to))
 }
@@ -272,4 +270,5 @@ fn an_import_is_found_however_it_is_written() {
     }
     assert!(may_import("v3", "net") && !may_import("net", "v3") && !may_import("v3", "v2"));
     assert!(!may_import("net", "testing"));
+    assert!(may_import("capi", "api") && !may_import("capi", "client"));
 }

@@ -46,11 +46,16 @@ pub struct Call<T: Output> {
 enum Body<R> {
     /// Has its name for hooks and metrics.
     Operation(&'static CStr, RawCall<R>),
+    /// An operation whose preparation has an effect, and therefore waits for the start.
+    Deferred(&'static CStr, Prepare<R>),
     /// Hooks and metrics do not see a wait.
     Wait(RawCall<R>),
     /// The wait for a watcher's next item, which needs no task if one has arrived.
     Next(StartNext),
 }
+
+/// Learns whether the call has a context.
+type Prepare<R> = Box<dyn FnOnce(bool) -> Result<RawCall<R>> + Send>;
 
 type StartNext = Box<dyn FnOnce(Option<&Context>) -> Result<PendingCall> + Send>;
 
@@ -78,17 +83,17 @@ impl<T: Output> Call<T> {
         let client = self.client.clone();
         let result = client.call(|_| {
             let context = self.own_context()?;
-            match self.body? {
-                Body::Operation(name, call) => {
-                    client.finish(name, call, context.as_ref(), |raw, finished| convert(raw.into(), finished))
-                }
+            let (name, call) = match self.body? {
+                Body::Operation(name, call) => (name, call),
+                Body::Deferred(name, prepare) => (name, prepare(context.is_some())?),
                 wait @ (Body::Wait(_) | Body::Next(_)) => {
                     callback::check_may_block()?;
                     let future = wait.start(&client, context.as_ref())?;
                     future.wait(PollTimeout::Infinite)?;
-                    future.take(|_| {}, convert)
+                    return future.take(|_| {}, convert);
                 }
-            }
+            };
+            client.finish(name, call, context.as_ref(), |raw, finished| convert(raw.into(), finished))
         });
         result.map_err(super::Error)
     }
@@ -104,13 +109,23 @@ impl<T: Output> Call<T> {
         Pending::new(started.unwrap_or_else(|error| FutureHandle::failed(Self::kind(), after_panic(error))))
     }
 
-    /// `name` is that of the C function, without `etcd_`. `prepare` checks and copies the arguments, and has no effect.
+    /// `name` is that of the C function, without `etcd_`. `prepare` checks and copies the arguments. It may have an
+    /// effect only for C, which starts every call at once.
     pub(crate) fn new(
         client: &Client,
         name: &'static CStr,
         prepare: impl FnOnce(&Arc<client::Client>) -> Result<RawCall<T::Raw>>,
     ) -> Call<T> {
         Call::prepared(client, |core| Ok(Body::Operation(name, prepare(core)?)))
+    }
+
+    /// Like `new`, but `prepare` runs when the call starts, and learns whether that has a context.
+    pub(super) fn deferred(
+        client: Client,
+        name: &'static CStr,
+        prepare: impl FnOnce(bool) -> Result<RawCall<T::Raw>> + Send + 'static,
+    ) -> Call<T> {
+        Call { client, body: Ok(Body::Deferred(name, Box::new(prepare))), context: None, timeout: None }
     }
 
     /// Like `new`, for a wait that sends no request itself.
@@ -141,7 +156,7 @@ impl<T: Output> Call<T> {
         put: impl FnOnce(T::Raw, Finished<'_>) -> Result<V>,
     ) -> Result<V> {
         let Body::Operation(name, call) = self.body? else {
-            return Err(Error::new(Status::Internal, "a wait has a blocking form of its own"));
+            return Err(Error::new(Status::Internal, "this call has a blocking form of its own"));
         };
         self.client.poison_on_panic(|| self.client.finish(name, call, context, put))
     }
@@ -171,6 +186,7 @@ impl<R: value::Output + 'static> Body<R> {
     fn start(self, client: &Client, context: Option<&Context>) -> Result<FutureHandle> {
         let pending = match self {
             Body::Operation(name, call) => return client.start(name, call, context),
+            Body::Deferred(name, prepare) => return client.start(name, prepare(context.is_some())?, context),
             Body::Wait(call) => client.start_wait(call, context)?,
             Body::Next(start) => start(context)?,
         };
@@ -195,35 +211,27 @@ impl<T: Output> fmt::Debug for Call<T> {
 
 /// These run inside `Client::call`.
 impl Client {
-    /// Runs a blocking call between the two halves of the hook.
-    pub(crate) fn run<R: Send + 'static>(
+    /// Runs a blocking call between the two halves of the hook, and hands the result to `put`.
+    fn finish<R: Send + 'static, T>(
         &self,
         name: &'static CStr,
         mut call: RawCall<R>,
         context: Option<&Context>,
-    ) -> Result<R> {
-        let after = self.core().trace(name, &mut call);
-        let result = self.core().run(call, context);
-        if let Some(after) = after {
-            after(result.as_ref().err().map(|error| self.redact(error.clone())));
-        }
-        result
-    }
-
-    /// Like `run`, and hands the result to `put`.
-    pub(crate) fn finish<R: Send + 'static, T>(
-        &self,
-        name: &'static CStr,
-        call: RawCall<R>,
-        context: Option<&Context>,
         put: impl FnOnce(R, Finished<'_>) -> Result<T>,
     ) -> Result<T> {
         let finished = Finished { owner: self, is_write: call.is_write() };
-        finished.catch(|| put(self.run(name, call, context)?, finished))
+        finished.catch(|| {
+            let after = self.core().trace(name, &mut call);
+            let result = self.core().run(call, context);
+            if let Some(after) = after {
+                after(result.as_ref().err().map(|error| self.redact(error.clone())));
+            }
+            put(result?, finished)
+        })
     }
 
     /// Runs the first half of the hook, and starts the call unless the client has lazy futures.
-    pub(crate) fn start<R: value::Output + 'static>(
+    fn start<R: value::Output + 'static>(
         &self,
         name: &'static CStr,
         mut call: RawCall<R>,
@@ -251,11 +259,7 @@ impl Client {
     }
 
     /// Starts the asynchronous form of a wait. Like the blocking form, it is no call for hooks and metrics.
-    pub(crate) fn start_wait<R: Into<Value> + 'static>(
-        &self,
-        call: RawCall<R>,
-        context: Option<&Context>,
-    ) -> Result<PendingCall> {
+    fn start_wait<R: Into<Value> + 'static>(&self, call: RawCall<R>, context: Option<&Context>) -> Result<PendingCall> {
         let pending = call.pending(self.core(), context);
         self.core().start(call, &pending)?;
         Ok(pending)

@@ -124,6 +124,22 @@ impl<T> Call<T> {
         Call { may_share_request, ..self }
     }
 
+    /// Keeps `object` until the call has ended, because dropping it would end the call.
+    pub fn keeping(self, object: impl Send + 'static) -> Call<T>
+    where
+        T: 'static,
+    {
+        let body = self.body;
+        let body = Box::new(move |dispatcher| -> Boxed<T> {
+            let running = body(dispatcher);
+            Box::pin(async move {
+                let _object = object;
+                running.await
+            })
+        });
+        Call { body, ..self }
+    }
+
     pub fn is_write(&self) -> bool {
         self.is_write
     }

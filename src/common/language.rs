@@ -207,12 +207,12 @@ const NAMES: &[[&str; Language::ALL.len()]] = &[
     ["ETCD_KV_MOD_REVISION", "the mod revision", "ModRevision", "\"mod_revision\"", ":mod_revision", "mod",
         "the mod revision"],
     // Recipes.
-    ["etcd_lock_acquire", "lock()", "Lock", "client.lock", "client.lock", "etcdc ctl lock", "lock()"],
+    ["etcd_lock_acquire", "lock()", "Lock", "client.lock", "client.lock", "etcdc ctl lock", "Client::lock"],
     ["etcd_lock_holder", "lock_holder()", "Client.Holder",
-        "client.lock_holder", "client.lock_holder", "etcdc ctl get --prefix", "lock_holder()"],
-    ["etcd_mirror_wait", "wait()", "Mirror.Sync", "wait()", "wait", "a wait", "wait()"],
+        "client.lock_holder", "client.lock_holder", "etcdc ctl get --prefix", "Client::lock_holder"],
+    ["etcd_mirror_wait", "wait()", "Mirror.Sync", "wait()", "wait", "a wait", "Mirror::wait_for"],
     ["etcd_session_resume", "session_resume()", "Client.ResumeSession",
-        "client.resume_session", "client.resume_session", "etcdc ctl lease keep-alive", "session_resume()"],
+        "client.resume_session", "client.resume_session", "etcdc ctl lease keep-alive", "Client::resume_session"],
     // Members, users and roles.
     ["etcd_members_list", "members_list()", "Client.Members",
         "client.members()", "client.members", "etcdc ctl member list", "Members::list"],

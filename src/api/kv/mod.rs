@@ -45,7 +45,7 @@ use crate::types::kv::options::non_negative;
 /// ```
 #[derive(Debug, Clone, Copy)]
 pub struct Kv<'a> {
-    client: &'a Client,
+    pub(super) client: &'a Client,
 }
 
 impl Client {

@@ -1,13 +1,12 @@
 //! Takes a call across the border: looks up its handle and context, catches panics, and then blocks or makes a future.
 
-use std::ffi::CStr;
 use std::ptr;
 
 use super::context::etcd_context;
 use super::error::etcd_error;
 use super::future::{FutureView, etcd_future};
 use super::guard;
-use crate::api::raw::{self, Context, Finished, FutureHandle, Kind, PendingCall, Result, after_panic};
+use crate::api::raw::{Context, Finished, FutureHandle, Kind, Result, after_panic};
 use crate::api::{Call, Client, Output};
 use crate::capi::status::etcd_status;
 use crate::ffi::handle::{Counted, Handle};
@@ -100,108 +99,14 @@ unsafe fn enter<H: Owner, T>(
 /// Hands the future that `start` makes to C, or else one that has its error.
 fn give_future(kind: Kind, start: impl FnOnce() -> Result<FutureHandle>) -> *mut etcd_future {
     guard::infallible(ptr::null_mut(), || {
-        let running = start().unwrap_or_else(|error| FutureHandle::failed(kind, after_panic(error)));
+        let running = panics::catch(start)
+            .and_then(|started| started)
+            .unwrap_or_else(|error| FutureHandle::failed(kind, after_panic(error)));
         Counted::<etcd_future>::new(FutureView::new(running)).give()
-    })
-}
-
-/// Like `Owner`, for a handle whose calls are not those of `api`.
-pub(crate) trait Subject: Handle {
-    /// The name of such an argument in the header.
-    const ARGUMENT: &str;
-
-    type Object;
-
-    /// Returns new references, so that another thread may free the handle during the call.
-    fn share(value: &Self::Value) -> (Client, Self::Object);
-}
-
-/// Runs a function that is no `Call`, unless the client was inherited through fork or poisoned by a panic.
-pub(crate) unsafe fn with<H: Subject>(
-    subject: *mut H,
-    context: *const etcd_context,
-    error: *mut *mut etcd_error,
-    body: impl FnOnce(H::Object, Option<&Context>) -> Result<()>,
-) -> etcd_status {
-    guard::fallible(error, || {
-        let (owner, object, context) = arguments(subject, context)?;
-        owner.call(|_| body(object, context.as_ref()))
-    })
-}
-
-/// Runs a blocking call. `operation` is its name for hooks and metrics, `prepare` copies the C arguments, and `put` hands
-/// the result to C.
-pub(crate) unsafe fn run<H: Subject, T: Send + 'static>(
-    operation: &'static CStr,
-    subject: *mut H,
-    context: *const etcd_context,
-    error: *mut *mut etcd_error,
-    prepare: impl FnOnce(H::Object) -> Result<raw::Call<T>>,
-    put: impl FnOnce(T, Finished<'_>) -> Result<()>,
-) -> etcd_status {
-    guard::fallible(error, || {
-        let (owner, object, context) = arguments(subject, context)?;
-        owner.call(|_| {
-            let call = panics::catch(|| prepare(object)).map_err(after_panic)??;
-            owner.finish(operation, call, context.as_ref(), put)
-        })
     })
 }
 
 /// The `put` of a call that has no value.
 pub(crate) fn no_value((): (), _: Finished<'_>) -> Result<()> {
     Ok(())
-}
-
-/// Starts an asynchronous call. Invalid arguments are also reported through the future.
-pub(crate) unsafe fn start<H: Subject, T: raw::Output + 'static>(
-    operation: &'static CStr,
-    subject: *mut H,
-    context: *const etcd_context,
-    prepare: impl FnOnce(H::Object) -> Result<raw::Call<T>>,
-) -> *mut etcd_future {
-    future_of(T::KIND, subject, context, |owner, object, context| owner.start(operation, prepare(object)?, context))
-}
-
-/// Starts the asynchronous form of a wait. Like the blocking form, it is no call for hooks and metrics.
-pub(crate) unsafe fn start_wait<H: Subject, T: raw::Output + 'static>(
-    subject: *mut H,
-    context: *const etcd_context,
-    prepare: impl FnOnce(H::Object) -> Result<raw::Call<T>>,
-) -> *mut etcd_future {
-    new_future(T::KIND, subject, context, |owner, object, context| owner.start_wait(prepare(object)?, context))
-}
-
-/// Makes the future of the call that `start` starts, which has no hook.
-pub(crate) unsafe fn new_future<H: Subject>(
-    kind: Kind,
-    subject: *mut H,
-    context: *const etcd_context,
-    start: impl FnOnce(&Client, H::Object, Option<&Context>) -> Result<PendingCall>,
-) -> *mut etcd_future {
-    future_of(kind, subject, context, |owner, object, context| {
-        Ok(FutureHandle::new(kind, start(owner, object, context)?, None, owner.clone()))
-    })
-}
-
-/// Hands the future that `make` makes to C, or else one that has its error.
-unsafe fn future_of<H: Subject>(
-    kind: Kind,
-    subject: *mut H,
-    context: *const etcd_context,
-    make: impl FnOnce(&Client, H::Object, Option<&Context>) -> Result<FutureHandle>,
-) -> *mut etcd_future {
-    give_future(kind, || {
-        let (owner, object, context) = arguments(subject, context)?;
-        owner.call(|_| make(&owner, object, context.as_ref()))
-    })
-}
-
-unsafe fn arguments<H: Subject>(
-    subject: *mut H,
-    context: *const etcd_context,
-) -> Result<(Client, H::Object, Option<Context>)> {
-    let (owner, object) = H::share(guard::required(H::ARGUMENT, subject.cast_const())?);
-    let context = guard::optional("context", context)?.cloned();
-    Ok((owner, object, context))
 }

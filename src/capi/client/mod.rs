@@ -20,7 +20,7 @@ use std::ffi::c_char;
 use std::ptr;
 
 use self::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3, etcd_config, etcd_protocol};
-use super::border::call::{Owner, Subject};
+use super::border::call::Owner;
 use super::border::context::etcd_context;
 use super::border::error::etcd_error;
 use super::border::future::etcd_future;
@@ -52,15 +52,6 @@ impl Owner for etcd_client {
 
     fn lend<'a>(_: &'a Client, client: &'a Client) -> &'a Client {
         client
-    }
-}
-
-impl Subject for etcd_client {
-    const ARGUMENT: &str = "client";
-    type Object = Client;
-
-    fn share(owner: &Client) -> (Client, Client) {
-        (owner.clone(), owner.clone())
     }
 }
 

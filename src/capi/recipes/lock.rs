@@ -1,14 +1,15 @@
 //! Locks: acquiring, holding and observing them.
 
-use std::ffi::{CStr, c_char};
+use std::ffi::c_char;
 use std::ptr;
-use std::sync::Arc;
 
 use super::session;
 use super::session::etcd_session;
-use crate::api::Client;
-use crate::api::raw::Finished;
-use crate::capi::border::call::Subject;
+use crate::api::coordination::Lock;
+use crate::api::coordination::raw::{OwnedLock, Request};
+use crate::api::raw::{Error, Finished, Kind, Result};
+use crate::api::{self, Call, Client};
+use crate::capi::border::call::Owner;
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
@@ -17,13 +18,8 @@ use crate::capi::client::etcd_client;
 use crate::capi::kv::response;
 use crate::capi::kv::response::etcd_kv_response;
 use crate::capi::status::etcd_status;
-use crate::client::call::Call;
-use crate::common::error::{Error, Result};
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, strings};
-use crate::recipes::lock;
-use crate::recipes::lock::{Access, Acquisition, Lock, Mode, OwnedLock, Owner};
-use crate::types::value::Kind;
 
 /// How to ask for a lock: 0, or ETCD_LOCK_SHARED and ETCD_LOCK_NO_WAIT combined with `|`.
 pub type etcd_lock_flags = i32;
@@ -33,45 +29,35 @@ pub const ETCD_LOCK_SHARED: etcd_lock_flags = 1;
 /// Fails with ETCD_ERR_LOCKED instead of waiting.
 pub const ETCD_LOCK_NO_WAIT: etcd_lock_flags = 2;
 
-struct Request {
-    flags: etcd_lock_flags,
+unsafe fn request<'a>(
     name: *const c_char,
     name_len: usize,
     value: *const c_char,
     value_len: usize,
+    flags: etcd_lock_flags,
+) -> Result<Request<'a>> {
+    let name = strings::bytes("name", name, name_len)?;
+    if flags & !(ETCD_LOCK_SHARED | ETCD_LOCK_NO_WAIT) != 0 {
+        return Err(Error::invalid_argument("flags", format_args!("{flags} has a flag that is unknown")));
+    }
+    let value = strings::bytes("value", value, value_len)?;
+    Ok(Request { name, value, shared: flags & ETCD_LOCK_SHARED != 0, no_wait: flags & ETCD_LOCK_NO_WAIT != 0 })
 }
 
-impl Request {
-    unsafe fn prepare(&self, owner: Owner) -> Result<Call<OwnedLock>> {
-        let name = strings::bytes("name", self.name, self.name_len)?;
-        if self.flags & !(ETCD_LOCK_SHARED | ETCD_LOCK_NO_WAIT) != 0 {
-            return Err(Error::invalid_argument("flags", format_args!("{} has a flag that is unknown", self.flags)));
-        }
-        let access = if self.flags & ETCD_LOCK_SHARED == 0 { Access::Exclusive } else { Access::Shared };
-        let mode = if self.flags & ETCD_LOCK_NO_WAIT == 0 { Mode::Wait } else { Mode::Try };
-        Acquisition::prepare(owner, access, mode, name, strings::bytes("value", self.value, self.value_len)?)
-    }
-
-    unsafe fn prepare_private(&self, owner: &Client, ttl_ms: i64) -> Result<Call<OwnedLock>> {
-        self.prepare(Owner::Private { client: owner.core().clone(), ttl_ms })
-    }
-}
-
-unsafe fn run<H: Subject>(
-    operation: &'static CStr,
-    subject: *mut H,
+unsafe fn run<H: Owner>(
+    owner: *mut H,
     context: *const etcd_context,
     lock: *mut *mut etcd_lock,
     error: *mut *mut etcd_error,
-    prepare: impl FnOnce(H::Object) -> Result<Call<OwnedLock>>,
+    prepare: impl FnOnce(&H::Value) -> Result<Call<Lock>>,
 ) -> etcd_status {
     out::put(lock, ptr::null_mut());
-    let prepare = |object| guard::present("lock", lock).and_then(|()| prepare(object));
-    call::run(operation, subject, context, error, prepare, |acquired, finished| put(lock, acquired, finished))
+    let prepare = |value: &H::Value| guard::present("lock", lock).and_then(|()| prepare(value));
+    call::blocking(owner, context, error, prepare, |acquired, finished| put(lock, acquired, finished))
 }
 
 unsafe fn put(output: *mut *mut etcd_lock, lock: OwnedLock, finished: Finished<'_>) -> Result<()> {
-    out::put_with(output, || Ok(handle::give(LockHandle { lock, client: finished.owner.clone() })))
+    out::put_with(output, || Ok(handle::give(Lock::new(finished.owner, lock))))
 }
 
 /// Waits until the session holds the lock `name`. Sessions get a lock in the order in which they asked, and threads
@@ -267,8 +253,13 @@ pub unsafe extern "C" fn etcd_lock_acquire_with_flags(
     lock: *mut *mut etcd_lock,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let request = Request { flags, name, name_len, value, value_len };
-    run(session_operation(flags), session, context, lock, error, |session| request.prepare(Owner::Shared(session)))
+    run(
+        session,
+        context,
+        lock,
+        error,
+        |session| Ok(session.acquire(&request(name, name_len, value, value_len, flags)?)),
+    )
 }
 
 /// Starts etcd_lock_acquire_with_flags asynchronously; see etcd_lock_acquire_async. A NULL context means no time limit, and
@@ -283,12 +274,7 @@ pub unsafe extern "C" fn etcd_lock_acquire_with_flags_async(
     value_len: usize,
     flags: etcd_lock_flags,
 ) -> *mut etcd_future {
-    let request = Request { flags, name, name_len, value, value_len };
-    call::start(session_operation(flags), session, context, |session| request.prepare(Owner::Shared(session)))
-}
-
-fn session_operation(flags: etcd_lock_flags) -> &'static CStr {
-    if flags & ETCD_LOCK_NO_WAIT == 0 { c"lock_acquire" } else { c"lock_try" }
+    call::future(session, context, |session| Ok(session.acquire(&request(name, name_len, value, value_len, flags)?)))
 }
 
 /// Like etcd_lock_acquire_with_flags, with a new session as in etcd_client_lock. Hooks and metrics show it as that function,
@@ -309,8 +295,9 @@ pub unsafe extern "C" fn etcd_client_lock_with_flags(
     lock: *mut *mut etcd_lock,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let request = Request { flags, name, name_len, value, value_len };
-    run(client_operation(flags), client, context, lock, error, |owner| request.prepare_private(&owner, ttl_ms))
+    run(client, context, lock, error, |client| {
+        Ok(client.acquire(&request(name, name_len, value, value_len, flags)?, ttl_ms))
+    })
 }
 
 /// Starts etcd_client_lock_with_flags asynchronously; see etcd_lock_acquire_with_flags_async.
@@ -325,12 +312,9 @@ pub unsafe extern "C" fn etcd_client_lock_with_flags_async(
     ttl_ms: i64,
     flags: etcd_lock_flags,
 ) -> *mut etcd_future {
-    let request = Request { flags, name, name_len, value, value_len };
-    call::start(client_operation(flags), client, context, |owner| request.prepare_private(&owner, ttl_ms))
-}
-
-fn client_operation(flags: etcd_lock_flags) -> &'static CStr {
-    if flags & ETCD_LOCK_NO_WAIT == 0 { c"client_lock" } else { c"client_try_lock" }
+    call::future(client, context, |client| {
+        Ok(client.acquire(&request(name, name_len, value, value_len, flags)?, ttl_ms))
+    })
 }
 
 /// Like etcd_future_take_response, for etcd_lock_acquire_async and the other calls that acquire a lock. The caller
@@ -357,27 +341,21 @@ pub struct etcd_lock {
     _opaque: [u8; 0],
 }
 
-pub struct LockHandle {
-    pub(crate) lock: OwnedLock,
-    pub(crate) client: Client,
-}
-
 impl Handle for etcd_lock {
-    type Value = LockHandle;
+    type Value = Lock;
     type Storage = handle::Boxed;
     const TAG: u64 = 0x656c_6f63_6b31_3131;
 
-    fn is_inherited(lock: &LockHandle) -> bool {
-        lock.client.is_inherited()
+    fn is_inherited(lock: &Lock) -> bool {
+        lock.client().is_inherited()
     }
 }
 
-impl Subject for etcd_lock {
-    const ARGUMENT: &str = "lock";
-    type Object = Arc<Lock>;
+impl Owner for etcd_lock {
+    const NAME: &str = "lock";
 
-    fn share(handle: &LockHandle) -> (Client, Arc<Lock>) {
-        (handle.client.clone(), handle.lock.0.clone())
+    fn client(lock: &Lock) -> &Client {
+        lock.client()
     }
 }
 
@@ -399,7 +377,7 @@ pub unsafe extern "C" fn etcd_lock_release(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(c"lock_release", lock, context, error, Lock::release, call::no_value)
+    call::blocking(lock, context, error, |lock| Ok(lock.release_now()), call::no_value)
 }
 
 /// Starts etcd_lock_release asynchronously; see etcd_kv_get_async. The lock is given up when this function returns.
@@ -410,7 +388,7 @@ pub unsafe extern "C" fn etcd_lock_release_async(
     lock: *mut etcd_lock,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(c"lock_release", lock, context, Lock::release)
+    call::future(lock, context, |lock| Ok(lock.release_now()))
 }
 
 /// Publishes another value, if the lock is still held in the store. The lock keeps its revision. A NULL context means
@@ -426,12 +404,11 @@ pub unsafe extern "C" fn etcd_lock_set_value(
     value_len: usize,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(
-        c"lock_set_value",
+    call::blocking(
         lock,
         context,
         error,
-        |lock| lock.set_value(strings::bytes("value", value, value_len)?),
+        |lock| Ok(lock.set_value(strings::bytes("value", value, value_len)?)),
         call::no_value,
     )
 }
@@ -444,7 +421,7 @@ pub unsafe extern "C" fn etcd_lock_set_value_async(
     value: *const c_char,
     value_len: usize,
 ) -> *mut etcd_future {
-    call::start(c"lock_set_value", lock, context, |lock| lock.set_value(strings::bytes("value", value, value_len)?))
+    call::future(lock, context, |lock| Ok(lock.set_value(strings::bytes("value", value, value_len)?)))
 }
 
 /// Returns ETCD_OK while the lock is held. Sends nothing. When the session's time runs out, it reports the loss before
@@ -458,10 +435,7 @@ pub unsafe extern "C" fn etcd_lock_set_value_async(
 /// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_lock_status(lock: *const etcd_lock) -> etcd_status {
-    guard::status(|| {
-        let LockHandle { lock, client } = guard::required("lock", lock)?;
-        client.call(|_| lock.0.ownership().check())
-    })
+    guard::status(|| guard::required("lock", lock)?.check().map_err(api::Error::into_raw))
 }
 
 /// Returns the lock's key without the client's namespace, or NULL if lock is NULL. It is NUL-terminated and borrowed
@@ -469,7 +443,7 @@ pub unsafe extern "C" fn etcd_lock_status(lock: *const etcd_lock) -> etcd_status
 /// detaches its lease, and it would then block the lock after a crash.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_lock_key(lock: *const etcd_lock, len: *mut usize) -> *const c_char {
-    let key = handle::borrow(lock).map(|handle| handle.lock.0.key());
+    let key = handle::borrow(lock).map(Lock::key);
     out::put(len, key.map_or(0, <[u8]>::len));
     key.map_or(ptr::null(), |key| key.as_ptr().cast())
 }
@@ -479,7 +453,7 @@ pub unsafe extern "C" fn etcd_lock_key(lock: *const etcd_lock, len: *mut usize) 
 /// revisions.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_lock_revision(lock: *const etcd_lock) -> i64 {
-    handle::borrow(lock).map_or(0, |handle| handle.lock.0.revision())
+    handle::borrow(lock).map_or(0, Lock::revision)
 }
 
 /// Creates a context that ends with the lock or with `parent`, which may be NULL. The caller frees it with
@@ -489,7 +463,7 @@ pub unsafe extern "C" fn etcd_lock_revision(lock: *const etcd_lock) -> i64 {
 /// becomes ETCD_ERR_CANCELED when the lock is released or freed, its session closed or detached, or its client closed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_lock_context(lock: *const etcd_lock, parent: *const etcd_context) -> *mut etcd_context {
-    session::ownership_context(handle::borrow(lock).map(|handle| (&handle.client, handle.lock.0.ownership())), parent)
+    session::ownership_context(lock, parent, Lock::raw_context)
 }
 
 /// Frees a lock. If it is still held, the background thread releases it; call etcd_client_close before the process
@@ -516,8 +490,8 @@ pub unsafe extern "C" fn etcd_lock_holder(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
-    let prepare = |_| lock::get_holder(strings::bytes("name", name, name_len)?);
-    call::run(c"lock_holder", client, context, error, prepare, |found, _| response::put(response, *found, false))
+    let prepare = |client: &Client| Ok(client.lock_holder(strings::bytes("name", name, name_len)?));
+    call::blocking(client, context, error, prepare, |found, _| response::put(response, *found, false))
 }
 
 /// Starts etcd_lock_holder asynchronously; see etcd_kv_get_async.
@@ -528,7 +502,7 @@ pub unsafe extern "C" fn etcd_lock_holder_async(
     name: *const c_char,
     name_len: usize,
 ) -> *mut etcd_future {
-    call::start(c"lock_holder", client, context, |_| lock::get_holder(strings::bytes("name", name, name_len)?))
+    call::future(client, context, |client| Ok(client.lock_holder(strings::bytes("name", name, name_len)?)))
 }
 
 /// Like etcd_lock_holder, but waits until the holder or its value has changed. `known_revision` is the mod revision of
@@ -550,8 +524,8 @@ pub unsafe extern "C" fn etcd_lock_observe(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
-    let prepare = |_| lock::observe_holder(strings::bytes("name", name, name_len)?, known_revision);
-    call::run(c"lock_observe", client, context, error, prepare, |found, _| response::put(response, *found, false))
+    let prepare = |client: &Client| Ok(client.observe_lock(strings::bytes("name", name, name_len)?, known_revision));
+    call::blocking(client, context, error, prepare, |found, _| response::put(response, *found, false))
 }
 
 /// Starts etcd_lock_observe asynchronously; see etcd_kv_get_async. A NULL context means no time limit.
@@ -563,7 +537,7 @@ pub unsafe extern "C" fn etcd_lock_observe_async(
     name_len: usize,
     known_revision: i64,
 ) -> *mut etcd_future {
-    call::start(c"lock_observe", client, context, |_| {
-        lock::observe_holder(strings::bytes("name", name, name_len)?, known_revision)
+    call::future(client, context, |client| {
+        Ok(client.observe_lock(strings::bytes("name", name, name_len)?, known_revision))
     })
 }

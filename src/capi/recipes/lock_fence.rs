@@ -1,21 +1,21 @@
 //! Fenced writes, which happen only while a lock is held.
 
 use super::lock::etcd_lock;
+use crate::api::coordination::Lock;
+use crate::api::coordination::raw::Fence;
+use crate::api::raw::Result;
 use crate::capi::border::{builder, guard};
 use crate::capi::kv::txn::etcd_kv_txn;
 use crate::capi::kv::write_options::{etcd_kv_delete_options, etcd_kv_put_options};
 use crate::capi::status::etcd_status;
-use crate::common::error::Result;
-use crate::types::kv::txn::Fence;
 
 /// None for NULL.
 pub(super) unsafe fn optional_fence(lock: *const etcd_lock) -> Result<Option<Fence>> {
-    guard::optional("lock", lock)?.map(|handle| handle.lock.0.fence()).transpose()
+    guard::optional("lock", lock)?.map(Lock::fence).transpose()
 }
 
 unsafe fn set(fence: &mut Option<Fence>, lock: *const etcd_lock) -> Result<()> {
-    *fence = Some(guard::required("lock", lock)?.lock.0.fence()?);
-    Ok(())
+    guard::required("lock", lock)?.put_fence(fence)
 }
 
 /// Fences the put: it happens only if `lock` is still held in the store, whatever the client believes. Otherwise the

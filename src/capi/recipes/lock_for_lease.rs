@@ -12,7 +12,6 @@ use crate::capi::kv::response;
 use crate::capi::kv::response::etcd_kv_response;
 use crate::capi::status::etcd_status;
 use crate::ffi::{out, strings};
-use crate::recipes::lock;
 
 /// Waits until `lease` holds the lock `name`, as etcd's own Lock and Election services do. It is for layers with the API
 /// of another client. Other programs should use etcd_lock_acquire, because here the caller renews the lease, and nothing
@@ -49,11 +48,11 @@ pub unsafe extern "C" fn etcd_lock_acquire_for_lease(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
-    let prepare = |owner: Client| {
+    let prepare = |client: &Client| {
         let name = strings::bytes("name", name, name_len)?;
         let bytes = strings::bytes("value", value, value_len)?;
         let value = if value.is_null() { None } else { Some(bytes) };
-        lock::acquire_for_lease(owner.core().clone(), name, lease, value)
+        Ok(client.acquire_for_lease(name, lease, value))
     };
-    call::run(c"lock_acquire", client, context, error, prepare, |won, _| response::put(response, *won, false))
+    call::blocking(client, context, error, prepare, |won, _| response::put(response, *won, false))
 }

@@ -2,10 +2,12 @@
 
 use std::ffi::c_char;
 use std::ptr;
-use std::sync::Arc;
 
-use crate::api::Client;
-use crate::capi::border::call::Subject;
+use crate::api::coordination::Mirror;
+use crate::api::coordination::raw::{ChangeClaim, LocalResponse};
+use crate::api::raw::{Kind, to_ms};
+use crate::api::{self, Client};
+use crate::capi::border::call::Owner;
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
@@ -15,13 +17,8 @@ use crate::capi::kv::get_options::etcd_kv_get_options;
 use crate::capi::kv::response;
 use crate::capi::kv::response::etcd_kv_response;
 use crate::capi::status::etcd_status;
-use crate::common::error::Error;
-use crate::common::status::Status;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, strings};
-use crate::recipes::mirror::Mirror;
-use crate::recipes::mirror::replica::LocalResponse;
-use crate::types::value::{ChangeClaim, Kind};
 
 /// A copy in memory of all keys below a prefix, which follows etcd. Keeps its client alive. May be used from many
 /// threads at once.
@@ -29,41 +26,27 @@ pub struct etcd_mirror {
     _opaque: [u8; 0],
 }
 
-pub struct MirrorHandle {
-    client: Client,
-    /// Shared with the calls that wait, because the handle may be freed meanwhile.
-    mirror: Arc<Mirror>,
-}
-
-impl Drop for MirrorHandle {
-    fn drop(&mut self) {
-        self.mirror.stop();
-    }
-}
-
 impl Handle for etcd_mirror {
-    type Value = MirrorHandle;
+    type Value = Mirror;
     type Storage = handle::Boxed;
     const TAG: u64 = 0x656d_6972_726f_7231;
 
-    fn is_inherited(mirror: &MirrorHandle) -> bool {
-        mirror.client.is_inherited()
+    fn is_inherited(mirror: &Mirror) -> bool {
+        mirror.client().is_inherited()
     }
 }
 
-impl Subject for etcd_mirror {
-    const ARGUMENT: &str = "mirror";
-    type Object = Arc<Mirror>;
+impl Owner for etcd_mirror {
+    const NAME: &str = "mirror";
 
-    fn share(handle: &MirrorHandle) -> (Client, Arc<Mirror>) {
-        (handle.client.clone(), handle.mirror.clone())
+    fn client(mirror: &Mirror) -> &Client {
+        mirror.client()
     }
 }
 
 /// Returns `default` for a mirror that cannot be used.
 unsafe fn inspect(mirror: *const etcd_mirror, default: i64, read: impl FnOnce(&Mirror) -> Option<i64>) -> i64 {
-    let handle = handle::borrow(mirror).filter(|handle| !handle.client.is_inherited());
-    guard::infallible(None, || read(&handle?.mirror)).unwrap_or(default)
+    guard::infallible(None, || read(handle::borrow(mirror)?)).unwrap_or(default)
 }
 
 /// Creates a mirror of all keys that begin with `prefix`, which is copied. An empty prefix means all keys. The caller
@@ -83,10 +66,11 @@ pub unsafe extern "C" fn etcd_mirror_new(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(mirror, ptr::null_mut());
-    call::with(client, ptr::null(), error, |owner, _| {
+    guard::fallible(error, || {
+        let client = guard::required("client", client.cast_const())?;
         guard::present("mirror", mirror)?;
-        let new = Mirror::start(owner.core().clone(), strings::bytes("prefix", prefix, prefix_len)?)?;
-        out::put(mirror, handle::give(MirrorHandle { client: owner, mirror: Arc::new(new) }));
+        let new = client.mirror(strings::bytes("prefix", prefix, prefix_len)?).map_err(api::Error::into_raw)?;
+        out::put(mirror, handle::give(new));
         Ok(())
     })
 }
@@ -112,7 +96,7 @@ pub unsafe extern "C" fn etcd_mirror_wait(
     revision: i64,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::with(mirror, context, error, |mirror, context| mirror.wait(context, revision))
+    call::direct(mirror, context, error, |mirror, context| mirror.wait_for_revision(context, revision))
 }
 
 /// Starts etcd_mirror_wait asynchronously; see etcd_kv_get_async. A NULL context means no time limit. Take the status
@@ -123,7 +107,7 @@ pub unsafe extern "C" fn etcd_mirror_wait_async(
     context: *const etcd_context,
     revision: i64,
 ) -> *mut etcd_future {
-    call::start_wait(mirror, context, |mirror| mirror.wait_call(revision))
+    call::future(mirror, context, |mirror| Ok(mirror.wait_for(revision)))
 }
 
 /// Like etcd_kv_get, but from memory. The key includes the prefix. The response shows all changes up to its revision
@@ -149,15 +133,8 @@ pub unsafe extern "C" fn etcd_mirror_get(
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
     guard::fallible(error, || {
-        // Borrowed, because all readers would contend for a reference count.
-        let MirrorHandle { client, mirror } = guard::required("mirror", mirror.cast_const())?;
-        if client.is_inherited() {
-            return Err(Error::new(Status::Forked, "the mirror was made before fork(); make a new one in the child"));
-        }
-        match mirror.get(
-            strings::bytes("key", key, key_len)?,
-            builder::optional("options", options)?.map(|options| &options.raw),
-        )? {
+        let mirror = guard::required("mirror", mirror.cast_const())?;
+        match mirror.read(strings::bytes("key", key, key_len)?, builder::optional("options", options)?)? {
             LocalResponse::Key { revision, found } => response::put_one(response, found, revision),
             LocalResponse::Whole { revision, tree } => response::put_tree(response, tree, revision)?,
             LocalResponse::Range(range) => response::put(response, range, false)?,
@@ -200,7 +177,7 @@ pub unsafe extern "C" fn etcd_mirror_value(
 /// only if the cluster is replaced. Returns 0 before the first state, for NULL, and in a forked child.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_mirror_revision(mirror: *const etcd_mirror) -> i64 {
-    inspect(mirror, 0, |mirror| Some(mirror.revision()))
+    inspect(mirror, 0, Mirror::revision)
 }
 
 /// Waits until a key of the mirror has changed after `known_revision`. The first state counts as a change, so 0 waits
@@ -222,8 +199,8 @@ pub unsafe extern "C" fn etcd_mirror_changed(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(revision, 0);
-    call::with(mirror, context, error, |mirror, context| {
-        mirror.changed(context, known_revision).map(|changed| out::put(revision, changed))
+    call::direct(mirror, context, error, |mirror, context| {
+        mirror.wait_for_change(context, known_revision).map(|changed| out::put(revision, changed))
     })
 }
 
@@ -236,7 +213,7 @@ pub unsafe extern "C" fn etcd_mirror_changed_async(
     context: *const etcd_context,
     known_revision: i64,
 ) -> *mut etcd_future {
-    call::start_wait(mirror, context, |mirror| mirror.changed_call(known_revision))
+    call::future(mirror, context, |mirror| Ok(mirror.changed(known_revision)))
 }
 
 /// Like etcd_future_take_response, for etcd_mirror_changed_async. `revision` may be NULL. It receives the mirror's
@@ -270,7 +247,7 @@ pub unsafe extern "C" fn etcd_mirror_replacements(mirror: *const etcd_mirror) ->
 /// state, for NULL, and in a forked child.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_mirror_age_ms(mirror: *const etcd_mirror) -> i64 {
-    inspect(mirror, -1, |mirror| Some(i64::try_from(mirror.age()?.as_millis()).unwrap_or(i64::MAX)))
+    inspect(mirror, -1, |mirror| mirror.age().map(to_ms))
 }
 
 /// Frees a mirror and ends its watch. Calls that wait in etcd_mirror_wait, etcd_mirror_changed or their futures return

@@ -1,6 +1,6 @@
 //! Sessions, registrations, locks and mirrors. Each object keeps its client alive.
 //!
-//! Main types: `SessionHandle`, `RegistrationHandle`, `LockHandle` and `MirrorHandle`.
+//! Main types: `etcd_session`, `etcd_registration`, `etcd_lock` and `etcd_mirror`.
 //!
 //! Start reading at `session.rs`, on which locks are built.
 

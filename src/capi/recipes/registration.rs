@@ -2,10 +2,11 @@
 
 use std::ffi::c_char;
 use std::ptr;
-use std::sync::Arc;
 
-use crate::api::Client;
-use crate::capi::border::call::Subject;
+use crate::api::coordination::Registration;
+use crate::api::raw::callback;
+use crate::api::{self, Client};
+use crate::capi::border::call::Owner;
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
@@ -14,35 +15,27 @@ use crate::capi::client::etcd_client;
 use crate::capi::status::etcd_status;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, strings};
-use crate::recipes::registration::Registration;
-use crate::rt::callback;
 
 /// Keeps one key in etcd while the process lives. Keeps its client alive. May be used from many threads at once.
 pub struct etcd_registration {
     _opaque: [u8; 0],
 }
 
-pub struct RegistrationHandle {
-    client: Client,
-    registration: Arc<Registration>,
-}
-
 impl Handle for etcd_registration {
-    type Value = RegistrationHandle;
+    type Value = Registration;
     type Storage = handle::Boxed;
     const TAG: u64 = 0x6572_6567_6973_7431;
 
-    fn is_inherited(registration: &RegistrationHandle) -> bool {
-        registration.client.is_inherited()
+    fn is_inherited(registration: &Registration) -> bool {
+        registration.client().is_inherited()
     }
 }
 
-impl Subject for etcd_registration {
-    const ARGUMENT: &str = "registration";
-    type Object = Arc<Registration>;
+impl Owner for etcd_registration {
+    const NAME: &str = "registration";
 
-    fn share(handle: &RegistrationHandle) -> (Client, Arc<Registration>) {
-        (handle.client.clone(), handle.registration.clone())
+    fn client(registration: &Registration) -> &Client {
+        registration.client()
     }
 }
 
@@ -72,11 +65,14 @@ pub unsafe extern "C" fn etcd_registration_new(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(registration, ptr::null_mut());
-    call::with(client, ptr::null(), error, |owner, _| {
+    guard::fallible(error, || {
+        let client = guard::required("client", client.cast_const())?;
         guard::present("registration", registration)?;
-        let (key, value) = (strings::bytes("key", key, key_len)?, strings::bytes("value", value, value_len)?);
-        let new = Registration::start(owner.core(), key, value, ttl_ms)?;
-        out::put(registration, handle::give(RegistrationHandle { client: owner, registration: new }));
+        let key = strings::bytes("key", key, key_len)?;
+        out::put(
+            registration,
+            handle::give(client.register_ms(key, strings::bytes("value", value, value_len)?, ttl_ms)?),
+        );
         Ok(())
     })
 }
@@ -98,7 +94,7 @@ pub unsafe extern "C" fn etcd_registration_wait(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::with(registration, context, error, |registration, context| registration.wait(context))
+    call::direct(registration, context, error, Registration::wait_until_confirmed)
 }
 
 /// Starts etcd_registration_wait asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take. The
@@ -108,7 +104,7 @@ pub unsafe extern "C" fn etcd_registration_wait_async(
     registration: *mut etcd_registration,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start_wait(registration, context, |registration| Ok(registration.wait_call()))
+    call::future(registration, context, |registration| Ok(registration.confirm()))
 }
 
 /// Changes the value, which is copied and written in the background. Of values that follow each other quickly, only the
@@ -123,8 +119,9 @@ pub unsafe extern "C" fn etcd_registration_set_value(
     value: *const c_char,
     value_len: usize,
 ) -> etcd_status {
-    call::with(registration, ptr::null(), ptr::null_mut(), |registration, _| {
-        registration.set_value(strings::bytes("value", value, value_len)?)
+    guard::status(|| {
+        let registration = guard::required("registration", registration.cast_const())?;
+        registration.set_value(strings::bytes("value", value, value_len)?).map_err(api::Error::into_raw)
     })
 }
 
@@ -142,8 +139,8 @@ pub unsafe extern "C" fn etcd_registration_close(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     // A call that may not block must leave the registration as it is.
-    let prepare = |registration| callback::check_may_block().and_then(|()| Registration::close(registration));
-    call::run(c"registration_close", registration, context, error, prepare, call::no_value)
+    let prepare = |registration: &Registration| callback::check_may_block().map(|()| registration.close_now());
+    call::blocking(registration, context, error, prepare, call::no_value)
 }
 
 /// Starts etcd_registration_close asynchronously; see etcd_kv_get_async. The registration has ended when this function
@@ -154,7 +151,7 @@ pub unsafe extern "C" fn etcd_registration_close_async(
     registration: *mut etcd_registration,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(c"registration_close", registration, context, Registration::close)
+    call::future(registration, context, |registration| Ok(registration.close_now()))
 }
 
 /// Frees a registration. Its key is deleted in the background, unless another program has overwritten it;
@@ -164,7 +161,5 @@ pub unsafe extern "C" fn etcd_registration_close_async(
 /// untouched.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_registration_free(registration: *mut etcd_registration) {
-    let own = handle::borrow(registration.cast_const()).filter(|handle| !handle.client.is_inherited());
-    guard::infallible((), || own.into_iter().for_each(|handle| handle.registration.end_calls()));
     guard::free(registration)
 }

@@ -1,94 +1,71 @@
 //! Sessions: leases that renew themselves.
 
-use std::ffi::CStr;
 use std::ptr;
-use std::sync::Arc;
-use std::time::Duration;
 
-use crate::api::Client;
-use crate::api::raw::Finished;
-use crate::capi::border::call::Subject;
+use crate::api::coordination::Session;
+use crate::api::coordination::raw::lost_context;
+use crate::api::raw::{Context, Kind, Result, callback, to_ms};
+use crate::api::{self, Call, Client};
+use crate::capi::border::call::Owner;
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
 use crate::capi::border::{call, future, guard};
 use crate::capi::client::etcd_client;
 use crate::capi::status::etcd_status;
-use crate::common::error::Result;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out};
-use crate::recipes::session::{Session, Source};
-use crate::rt::callback;
-use crate::rt::context::Context;
-use crate::rt::ownership::Ownership;
-use crate::types::lease::to_ms;
-use crate::types::value::Kind;
 
 /// A lease that the client's background thread renews. Keeps its client alive. May be used from many threads at once.
 pub struct etcd_session {
     _opaque: [u8; 0],
 }
 
-#[derive(Clone)]
-pub struct SessionHandle {
-    pub(crate) client: Client,
-    pub(crate) session: Arc<Session>,
-}
-
 impl Handle for etcd_session {
-    type Value = SessionHandle;
+    type Value = Session;
     type Storage = handle::Boxed;
     const TAG: u64 = 0x6573_6573_7369_6f6e;
 
-    fn is_inherited(session: &SessionHandle) -> bool {
-        session.client.is_inherited()
+    fn is_inherited(session: &Session) -> bool {
+        session.client().is_inherited()
     }
 }
 
-impl Subject for etcd_session {
-    const ARGUMENT: &str = "session";
-    type Object = Arc<Session>;
+impl Owner for etcd_session {
+    const NAME: &str = "session";
 
-    fn share(handle: &SessionHandle) -> (Client, Arc<Session>) {
-        (handle.client.clone(), handle.session.clone())
+    fn client(session: &Session) -> &Client {
+        session.client()
     }
 }
 
-unsafe fn put(output: *mut *mut etcd_session, session: Arc<Session>, finished: Finished<'_>) -> Result<()> {
-    session.keep_lease_on_drop();
-    out::put_with(output, || Ok(handle::give(SessionHandle { client: finished.owner.clone(), session })))
-}
-
-/// The session of a handle, unless that is NULL or inherited.
-unsafe fn usable(session: *const etcd_session) -> Option<Arc<Session>> {
-    handle::borrow(session).filter(|handle| !handle.client.is_inherited()).map(|handle| handle.session.clone())
+unsafe fn put(output: *mut *mut etcd_session, session: Session) -> Result<()> {
+    out::put_with(output, || Ok(handle::give(session)))
 }
 
 unsafe fn open(
-    operation: &'static CStr,
     client: *mut etcd_client,
     context: *const etcd_context,
-    source: Source,
     session: *mut *mut etcd_session,
     error: *mut *mut etcd_error,
+    prepare: impl FnOnce(&Client) -> Call<Session>,
 ) -> etcd_status {
     out::put(session, ptr::null_mut());
-    let prepare =
-        |owner: Client| guard::present("session", session).map(|()| Session::open_call(owner.core().clone(), source));
-    call::run(operation, client, context, error, prepare, |new, finished| put(session, new, finished))
+    let prepare = |client: &Client| guard::present("session", session).map(|()| prepare(client));
+    call::blocking(client, context, error, prepare, |new, finished| put(session, Session::new(finished.owner, new)))
 }
 
-/// Creates the context of a session or lock. `held` is None if that is NULL.
-pub(crate) unsafe fn ownership_context(
-    held: Option<(&Client, &Ownership)>,
+/// Creates the context of a session or lock, by its `new_context`.
+pub(crate) unsafe fn ownership_context<H: Handle>(
+    holder: *const H,
     parent: *const etcd_context,
+    new_context: impl FnOnce(&H::Value, Option<&Context>) -> Context,
 ) -> *mut etcd_context {
     guard::infallible(ptr::null_mut(), || {
-        handle::give(match (held, guard::optional_or_inherited("parent", parent)) {
-            (Some((client, _)), _) if client.is_inherited() => Context::inherited(client.process()),
-            (Some((_, ownership)), Ok(parent)) => ownership.context(parent),
+        handle::give(match (handle::borrow(holder), guard::optional_or_inherited("parent", parent)) {
+            (Some(holder), Ok(parent)) => new_context(holder, parent),
             // NULL would mean "no limit" to the calls that get it.
-            _ => Ownership::until(Duration::ZERO).context(None),
+            _ => lost_context(),
         })
     })
 }
@@ -110,7 +87,7 @@ pub unsafe extern "C" fn etcd_session_new(
     session: *mut *mut etcd_session,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    open(c"session_new", client, context, Source::Grant { ttl_ms }, session, error)
+    open(client, context, session, error, |client| client.session_ms(ttl_ms))
 }
 
 /// Starts etcd_session_new asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_session. The
@@ -121,9 +98,7 @@ pub unsafe extern "C" fn etcd_session_new_async(
     context: *const etcd_context,
     ttl_ms: i64,
 ) -> *mut etcd_future {
-    call::start(c"session_new", client, context, |owner| {
-        Ok(Session::open_call(owner.core().clone(), Source::Grant { ttl_ms }))
-    })
+    call::future(client, context, |client| Ok(client.session_ms(ttl_ms)))
 }
 
 /// Like etcd_session_new, for a lease that exists, such as one from before a restart. Renews it at once, and keeps its
@@ -141,7 +116,7 @@ pub unsafe extern "C" fn etcd_session_resume(
     session: *mut *mut etcd_session,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    open(c"session_resume", client, context, Source::Resume(lease), session, error)
+    open(client, context, session, error, |client| client.resume_session(lease))
 }
 
 /// Starts etcd_session_resume asynchronously; see etcd_session_new_async. The caller frees the future with
@@ -152,9 +127,7 @@ pub unsafe extern "C" fn etcd_session_resume_async(
     context: *const etcd_context,
     lease: i64,
 ) -> *mut etcd_future {
-    call::start(c"session_resume", client, context, |owner| {
-        Ok(Session::open_call(owner.core().clone(), Source::Resume(lease)))
-    })
+    call::future(client, context, |client| Ok(client.resume_session(lease)))
 }
 
 /// Like etcd_future_take_response, for etcd_session_new_async and etcd_session_resume_async. The caller frees the
@@ -172,13 +145,15 @@ pub unsafe extern "C" fn etcd_future_take_session(
         return guard::fallible(error, || guard::present("session", session));
     }
     out::put(session, ptr::null_mut());
-    future::take(future, Some(Kind::Session), error, |value, finished| put(session, value.into_object()?, finished))
+    future::take(future, Some(Kind::Session), error, |value, finished| {
+        put(session, Session::new(finished.owner, value.into_object()?))
+    })
 }
 
 /// Returns the id of the session's lease, also after the session has ended. Returns 0 if session is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_session_lease(session: *const etcd_session) -> i64 {
-    handle::borrow(session).map_or(0, |handle| handle.session.lease())
+    handle::borrow(session).map_or(0, Session::lease)
 }
 
 /// Returns ETCD_OK while the session is held. Sends nothing and never blocks.
@@ -193,18 +168,14 @@ pub unsafe extern "C" fn etcd_session_lease(session: *const etcd_session) -> i64
 /// ETCD_ERR_FORKED.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_session_status(session: *const etcd_session) -> etcd_status {
-    guard::status(|| {
-        // Cloned because a loss that this call detects starts callbacks, which may free the session.
-        let SessionHandle { client, session } = guard::required("session", session)?.clone();
-        client.call_even_if_poisoned(|_| session.ownership().check())
-    })
+    guard::status(|| guard::required("session", session)?.check().map_err(api::Error::into_raw))
 }
 
 /// Returns the milliseconds until the session counts as lost if no further renewal succeeds. Returns 0 if
 /// etcd_session_status is not ETCD_OK, as for NULL. Never blocks.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_session_left_ms(session: *const etcd_session) -> i64 {
-    guard::infallible(0, || usable(session).map_or(0, |session| to_ms(session.ownership().left())))
+    guard::infallible(0, || handle::borrow(session).map_or(0, |session| to_ms(session.time_left())))
 }
 
 /// Creates a context that ends with the session or with `parent`, which may be NULL. Its status, which every call that
@@ -218,7 +189,7 @@ pub unsafe extern "C" fn etcd_session_context(
     session: *const etcd_session,
     parent: *const etcd_context,
 ) -> *mut etcd_context {
-    ownership_context(handle::borrow(session).map(|handle| (&handle.client, handle.session.handle_ownership())), parent)
+    ownership_context(session, parent, Session::raw_context)
 }
 
 /// Ends the session and revokes its lease, which deletes its keys and frees its locks at once. If the request fails, the
@@ -237,8 +208,8 @@ pub unsafe extern "C" fn etcd_session_close(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     // A call that may not block must leave the session as it is.
-    let prepare = |session| callback::check_may_block().and_then(|()| Session::close_call(session));
-    call::run(c"session_close", session, context, error, prepare, call::no_value)
+    let prepare = |session: &Session| callback::check_may_block().map(|()| session.close_now());
+    call::blocking(session, context, error, prepare, call::no_value)
 }
 
 /// Starts etcd_session_close asynchronously; see etcd_kv_get_async. The session has ended when this returns. If it is
@@ -249,7 +220,7 @@ pub unsafe extern "C" fn etcd_session_close_async(
     session: *mut etcd_session,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(c"session_close", session, context, Session::close_call)
+    call::future(session, context, |session| Ok(session.close_now()))
 }
 
 /// Stops the renewal and leaves the lease, its keys and its locks in etcd, so that another process can call
@@ -262,10 +233,7 @@ pub unsafe extern "C" fn etcd_session_close_async(
 /// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_session_detach(session: *mut etcd_session) -> etcd_status {
-    guard::status(|| {
-        let SessionHandle { client, session } = guard::required("session", session.cast_const())?.clone();
-        client.call_even_if_poisoned(|_| session.detach())
-    })
+    guard::status(|| guard::required("session", session.cast_const())?.detach_in_place())
 }
 
 /// Frees a session. Calls that wait on it return ETCD_ERR_CLOSED. The renewal stops when its locks are freed too. Its
@@ -275,6 +243,5 @@ pub unsafe extern "C" fn etcd_session_detach(session: *mut etcd_session) -> etcd
 /// untouched.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_session_free(session: *mut etcd_session) {
-    guard::infallible(None, || usable(session).map(|session| session.end_calls()));
     guard::free(session)
 }

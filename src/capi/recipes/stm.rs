@@ -2,15 +2,16 @@
 
 use std::ffi::{c_char, c_void};
 use std::ptr;
-use std::sync::Arc;
 
 use super::lock::etcd_lock;
 use super::lock_fence::optional_fence;
 use crate::api::Client;
+use crate::api::coordination::Stm;
 use crate::api::kv::PutOptions;
-use crate::api::raw::Finished;
+use crate::api::kv::raw::KvResponse;
+use crate::api::raw::{Context, Error, Finished, Result, Status, memory};
 use crate::capi::border::builder;
-use crate::capi::border::call::Subject;
+use crate::capi::border::call::Owner;
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
@@ -21,18 +22,8 @@ use crate::capi::kv::response;
 use crate::capi::kv::response::etcd_kv_response;
 use crate::capi::kv::write_options::etcd_kv_put_options;
 use crate::capi::status::etcd_status;
-use crate::client::call::Call;
-use crate::common::error::{Error, Result};
-use crate::common::memory;
-use crate::common::status::Status;
 use crate::ffi::handle::{Handle, Object};
 use crate::ffi::{handle, out, panics, strings};
-use crate::recipes::stm::Stm;
-use crate::rt::callback;
-use crate::rt::context::Context;
-use crate::types::kv::KvCall;
-use crate::types::kv::operation::Operation;
-use crate::types::kv::response::KvResponse;
 
 /// The reads and writes of a function that changes keys depending on their values, like the STM of Go's client. All
 /// reads see one revision, and the writes wait for the commit. Keeps its client alive. May be used from many threads
@@ -43,28 +34,21 @@ pub struct etcd_kv_stm {
     _opaque: [u8; 0],
 }
 
-#[derive(Clone)]
-pub struct StmHandle {
-    client: Client,
-    stm: Arc<Stm>,
-}
-
 impl Handle for etcd_kv_stm {
-    type Value = StmHandle;
+    type Value = Stm;
     type Storage = handle::Boxed;
     const TAG: u64 = 0x656b_7673_746d_3131;
 
-    fn is_inherited(handle: &StmHandle) -> bool {
-        handle.client.is_inherited()
+    fn is_inherited(stm: &Stm) -> bool {
+        stm.client().is_inherited()
     }
 }
 
-impl Subject for etcd_kv_stm {
-    const ARGUMENT: &str = "stm";
-    type Object = Arc<Stm>;
+impl Owner for etcd_kv_stm {
+    const NAME: &str = "stm";
 
-    fn share(handle: &StmHandle) -> (Client, Arc<Stm>) {
-        (handle.client.clone(), handle.stm.clone())
+    fn client(stm: &Stm) -> &Client {
+        stm.client()
     }
 }
 
@@ -74,7 +58,7 @@ pub struct etcd_kv_change {
 }
 
 pub struct ChangeHandle {
-    stm: Arc<Stm>,
+    stm: Stm,
     key: Vec<u8>,
 }
 
@@ -131,14 +115,14 @@ pub unsafe extern "C" fn etcd_kv_update(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
-    call::with(client, context, error, |owner, context| {
+    call::direct(client, context, error, |client, context| {
         let function = r#fn.ok_or_else(|| Error::invalid_argument("fn", "is NULL"))?;
         let key = memory::copy_bytes(strings::bytes("key", key, key_len)?, "a key")?;
-        let stm = Stm::new(owner.core().clone(), optional_fence(lock)?)?;
+        let stm = client.kv().new_stm(optional_fence(lock)?)?;
         let change = Object::borrowed::<etcd_kv_change>(ChangeHandle { stm: stm.clone(), key });
-        repeat(&owner, &stm, context, response, &|| {
-            let get = stm.clone().get(&change.value().key, context.is_some())?;
-            let found = owner.run(c"kv_stm_get", get, context)?;
+        repeat(&stm, context, response, &|| {
+            let get = stm.get_now(Ok(&change.value().key), context.is_some());
+            let found = get.wait_raw(context, |found, _| Ok(found))?;
             let current = found.root.entries.first().map(|entry| key_value::view(&found.buffer, *entry));
             let current = current.as_ref().map_or(ptr::null(), handle::inside);
             // SAFETY: the application has passed the function with this user data, and both objects outlive the call.
@@ -161,9 +145,7 @@ pub unsafe extern "C" fn etcd_kv_change_put(
 ) -> etcd_status {
     guard::status(|| {
         let ChangeHandle { stm, key } = guard::required("change", change.cast_const())?;
-        stm.remember(
-            strings::bytes("value", value, value_len).and_then(|value| stm.put(&Operation::put(key, value, None)?)),
-        )
+        stm.step(|| stm.add_put(key, strings::bytes("value", value, value_len)?, &PutOptions::new()))
     })
 }
 
@@ -175,7 +157,7 @@ pub unsafe extern "C" fn etcd_kv_change_put(
 pub unsafe extern "C" fn etcd_kv_change_delete(change: *mut etcd_kv_change) -> etcd_status {
     guard::status(|| {
         let ChangeHandle { stm, key } = guard::required("change", change.cast_const())?;
-        stm.remember(stm.delete(key))
+        stm.step(|| stm.add_delete(key))
     })
 }
 
@@ -194,10 +176,10 @@ pub unsafe extern "C" fn etcd_kv_transact(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
-    call::with(client, context, error, |owner, context| {
+    call::direct(client, context, error, |client, context| {
         let function = r#fn.ok_or_else(|| Error::invalid_argument("fn", "is NULL"))?;
-        let stm = Stm::new(owner.core().clone(), optional_fence(lock)?)?;
-        let lent = Object::borrowed::<etcd_kv_stm>(StmHandle { client: owner.clone(), stm: stm.clone() });
+        let stm = client.kv().new_stm(optional_fence(lock)?)?;
+        let lent = Object::borrowed::<etcd_kv_stm>(stm.clone());
         // A copy, because another thread may free the application's context during the call.
         let lent_context = context.cloned().map(Object::borrowed::<etcd_context>);
         let arguments = (
@@ -206,23 +188,19 @@ pub unsafe extern "C" fn etcd_kv_transact(
         );
         // SAFETY: the application has passed the function with this user data, and both objects outlive the call.
         let run = || Ok(panics::as_the_host(|| unsafe { function(user_data, arguments.0, arguments.1) }));
-        repeat(&owner, &stm, context, response, &run)
+        repeat(&stm, context, response, &run)
     })
 }
 
 /// See `Stm::repeat`.
 unsafe fn repeat(
-    owner: &Client,
-    stm: &Arc<Stm>,
+    stm: &Stm,
     context: Option<&Context>,
     response: *mut *mut etcd_kv_response,
     function: &dyn Fn() -> Result<etcd_status>,
 ) -> Result<()> {
-    callback::check_may_block()?;
-    let function = || function().and_then(|status| owner.call(|_| Ok(Status::from_number(status))));
-    let finished = Finished { owner, is_write: true };
-    let commit = || owner.run(c"kv_stm_commit", stm.clone().commit(context.is_some()), context);
-    let committed = stm.repeat(&function, &|| finished.catch(commit))?;
+    let committed = stm.repeat(context, &|| function().map(Status::from_number))?;
+    let finished = Finished { owner: stm.client(), is_write: true };
     finished.catch(|| put_commit(response, *committed, finished))
 }
 
@@ -247,10 +225,10 @@ pub unsafe extern "C" fn etcd_kv_stm_new(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(stm, ptr::null_mut());
-    call::with(client, ptr::null(), error, |owner, _| {
+    call::direct(client, ptr::null(), error, |client, _| {
         guard::present("stm", stm)?;
-        let new = Stm::new(owner.core().clone(), optional_fence(lock)?)?;
-        out::put(stm, handle::give(StmHandle { client: owner, stm: new }));
+        let new = client.kv().new_stm(optional_fence(lock)?)?;
+        out::put(stm, handle::give(new));
         Ok(())
     })
 }
@@ -260,15 +238,6 @@ pub unsafe extern "C" fn etcd_kv_stm_new(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_stm_free(stm: *mut etcd_kv_stm) {
     guard::free(stm)
-}
-
-unsafe fn get(
-    stm: Arc<Stm>,
-    context: *const etcd_context,
-    key: *const c_char,
-    key_len: usize,
-) -> Result<Call<Box<KvResponse>>> {
-    stm.remember(strings::bytes("key", key, key_len).and_then(|key| stm.clone().get(key, !context.is_null())))
 }
 
 /// Reads one key. The first read is linearizable, and all others see its revision. After a put or delete of the key it
@@ -293,7 +262,8 @@ pub unsafe extern "C" fn etcd_kv_stm_get(
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
     let put = |found: Box<KvResponse>, _: Finished<'_>| response::put(response, *found, false);
-    let status = call::run(c"kv_stm_get", stm, context, error, |stm| get(stm, context, key, key_len), put);
+    let prepare = |stm: &Stm| Ok(stm.get_now(strings::bytes("key", key, key_len), !context.is_null()));
+    let status = call::blocking(stm, context, error, prepare, put);
     // A read can also fail before it starts or after it ends, and a function must not take that for a missing key.
     if let Some(status) = Status::from_number(status).filter(|status| *status != Status::Ok) {
         change(stm, |_| Err(Error::new(status, format!("a read has failed: {}", status.text().to_string_lossy()))));
@@ -309,11 +279,14 @@ pub unsafe extern "C" fn etcd_kv_stm_get_async(
     key: *const c_char,
     key_len: usize,
 ) -> *mut etcd_future {
-    call::start(c"kv_stm_get", stm, context, |stm| get(stm, context, key, key_len))
+    call::future(stm, context, |stm| Ok(stm.get_now(strings::bytes("key", key, key_len), !context.is_null())))
 }
 
 unsafe fn change(stm: *mut etcd_kv_stm, body: impl FnOnce(&Stm) -> Result<()>) -> etcd_status {
-    call::with(stm, ptr::null(), ptr::null_mut(), |stm, _| stm.remember(body(&stm)))
+    guard::status(|| {
+        let stm = guard::required("stm", stm.cast_const())?;
+        stm.step(|| body(stm))
+    })
 }
 
 /// Sets the value of a key at the commit. Both are copied. Sends nothing. The key keeps its lease, unless `options` has
@@ -334,16 +307,9 @@ pub unsafe extern "C" fn etcd_kv_stm_put(
     options: *const etcd_kv_put_options,
 ) -> etcd_status {
     change(stm, |stm| {
-        match builder::optional("options", options)?
-            .unwrap_or(&PutOptions::new())
-            .put(strings::bytes("key", key, key_len)?, strings::bytes("value", value, value_len)?)?
-        {
-            KvCall::Single(put) => stm.put(&put),
-            _ => Err(Error::invalid_argument(
-                "options",
-                "«_set_lock» does not work here; give the lock to the whole call",
-            )),
-        }
+        let key = strings::bytes("key", key, key_len)?;
+        let value = strings::bytes("value", value, value_len)?;
+        builder::with_options(options, |options| stm.add_put(key, value, options))?
     })
 }
 
@@ -353,7 +319,7 @@ pub unsafe extern "C" fn etcd_kv_stm_put(
 /// ETCD_ERR_NO_MEMORY, ETCD_ERR_FORKED, ETCD_ERR_PANIC, and the status of an earlier failure.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_stm_delete(stm: *mut etcd_kv_stm, key: *const c_char, key_len: usize) -> etcd_status {
-    change(stm, |stm| stm.delete(strings::bytes("key", key, key_len)?))
+    change(stm, |stm| stm.add_delete(strings::bytes("key", key, key_len)?))
 }
 
 /// Forgets the writes of this run, for a function that gives up. Sends nothing. May be called from any thread.
@@ -363,12 +329,7 @@ pub unsafe extern "C" fn etcd_kv_stm_delete(stm: *mut etcd_kv_stm, key: *const c
 /// Does nothing and returns false if stm is NULL or inherited, or its commit has begun.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_stm_discard(stm: *mut etcd_kv_stm) -> bool {
-    let mut is_tentative = false;
-    change(stm, |stm| {
-        is_tentative = stm.discard();
-        Ok(())
-    });
-    is_tentative
+    guard::infallible(false, || handle::borrow(stm.cast_const()).is_some_and(Stm::discard))
 }
 
 /// Applies the writes in one transaction, if none of the keys that were read has changed. `response` may be NULL, and
@@ -389,7 +350,7 @@ pub unsafe extern "C" fn etcd_kv_stm_commit(
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
     let put = |committed: Box<KvResponse>, finished: Finished<'_>| put_commit(response, *committed, finished);
-    call::run(c"kv_stm_commit", stm, context, error, |stm| Ok(stm.commit(!context.is_null())), put)
+    call::blocking(stm, context, error, |stm| Ok(stm.commit_now(!context.is_null())), put)
 }
 
 /// Starts etcd_kv_stm_commit asynchronously; see etcd_kv_get_async.
@@ -398,5 +359,5 @@ pub unsafe extern "C" fn etcd_kv_stm_commit_async(
     stm: *mut etcd_kv_stm,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(c"kv_stm_commit", stm, context, |stm| Ok(stm.commit(!context.is_null())))
+    call::future(stm, context, |stm| Ok(stm.commit_now(!context.is_null())))
 }

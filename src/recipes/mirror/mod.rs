@@ -38,7 +38,7 @@ use crate::v3::refusal_code::RefusalCode;
 use crate::v3::watch::commits::Moment;
 
 /// Stands for the revision that etcd has now.
-const CURRENT: i64 = -1;
+pub const CURRENT: i64 = -1;
 
 pub struct Mirror {
     client: Arc<Client>,
