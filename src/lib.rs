@@ -15,7 +15,14 @@
 //! # Ok::<(), etcd_client::Error>(())
 //! ```
 //!
-//! [`capi`] has the same library as C functions.
+//! | module | subject |
+//! |---|---|
+//! | [`kv`] | keys and values, transactions and watchers of etcd's v3 API |
+//! | [`lease`] | leases, with which keys expire |
+//! | [`coordination`] | sessions, locks and leaders, registrations, mirrors, and updates that depend on what they read |
+//! | [`keys`] | the directories of etcd v2, over either protocol |
+//! | [`admin`] | members, users, roles and maintenance |
+//! | [`capi`] | the same library as C functions |
 
 // Each folder imports only the folders before it: `common`, `ffi`, `rt`, `types`, `net`, `cluster`, `v2`, `v3`,
 // `compat`, `client`, `recipes`, `api`, `capi`. CONTRIBUTING.md says what each one knows, and follows a call through them.

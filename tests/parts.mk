@@ -77,6 +77,7 @@ test-rust-api: ## develop: Run the tests and the examples of the Rust API
 	$(THREADS) $(call CARGO_TEST,$(call RUST_SUITES,rust_api))
 	MAKEFLAGS= ETCD_ENDPOINTS= scripts/with-etcd sh -c 'ETCD_TEST_EXAMPLE_ENDPOINTS=$$ETCD_ENDPOINTS exec "$$@"' sh \
 		$(call CARGO_TEST,--workspace --doc)
+	MAKEFLAGS= ETCD_ENDPOINTS= scripts/with-etcd $(call CARGO_TEST,$(call RUST_SUITES,rust_quickstart))
 
 # With four threads, these tests leave more than one processor idle.
 test-scripted:

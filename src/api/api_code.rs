@@ -197,7 +197,7 @@ codes! {
     INVALID_AUTH_TOKEN = 1051;
     /// The data of the members differ, and the cluster has raised its alarm.
     CORRUPT = 1052;
-    /// The cluster refuses a change of members, because some are down or have met only a moment ago. Nothing was changed: try
-    /// again in a few seconds.
+    /// The cluster refuses a change of members, because some are down or have met only a moment ago. Nothing was
+    /// changed: try again in a few seconds.
     UNHEALTHY_CLUSTER = 1053;
 }

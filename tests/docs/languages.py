@@ -105,6 +105,7 @@ CHECKS = {
     "python": check_python,
     "json": check_json,
     "text": check_text,
+    "rust": check_only_as_excerpt,
     "cmake": check_only_as_excerpt,
     "meson": check_only_as_excerpt,
 }

@@ -8,13 +8,13 @@ use std::task::{self, Waker};
 use std::time::Duration;
 
 use etcd_client::kv::{GetOptions, GetResponse, Scan};
-use etcd_client::{Call, Client, Config, Context, Error, ErrorKind, LogLevel, Outcome, Pending};
+use etcd_client::{
+    ApiCode, Call, CallInfo, Client, Config, Context, Error, ErrorKind, LogLevel, Outcome, Pending, Wording,
+};
 use etcd_test_support::EtcdServer;
 use tokio::runtime::Builder;
 
-use crate::{block_on, client_of};
-
-const PATIENCE: Duration = Duration::from_secs(30);
+use crate::{PATIENCE, block_on, client_of, holds_in_a_child};
 
 /// A server that never answers, and the configuration of a client that waits for it for ever.
 fn silent_server() -> (TcpListener, Config) {
@@ -109,21 +109,15 @@ fn a_forked_child_can_only_drop_what_it_has_inherited() {
     client.kv().get("key").wait().unwrap();
     server.stop_process();
     let put = client.kv().put("key", "value").timeout(PATIENCE).start();
-    // SAFETY: the child uses only the library, and leaves by `_exit`.
-    let child = unsafe { libc::fork() };
-    if child == 0 {
+    let mut inherited = Some((client, put, scan));
+    let are_refused = holds_in_a_child(|| {
+        let (client, put, _scan) = inherited.take().unwrap();
         let errors = [client.kv().get("key").wait().err(), put.wait().err(), client.close(PATIENCE).err()];
-        let are_refused = errors.iter().all(|error| error.as_ref().map(Error::kind) == Some(ErrorKind::Forked));
-        drop(scan);
-        drop(client);
-        // SAFETY: it has no preconditions.
-        unsafe { libc::_exit(i32::from(!are_refused)) };
-    }
-    let mut status = -1;
-    // SAFETY: the status is writable.
-    unsafe { libc::waitpid(child, &mut status, 0) };
+        errors.iter().all(|error| error.as_ref().map(Error::kind) == Some(ErrorKind::Forked))
+    });
     server.continue_process();
-    assert_eq!(status, 0);
+    assert!(are_refused);
+    let (_client, put, scan) = inherited.unwrap();
     put.wait().unwrap();
     assert_eq!(scan.into_iter().count(), 1);
 }
@@ -144,4 +138,57 @@ fn the_log_gets_the_attempts() {
     let client = Client::new(Config::new().endpoints([server.endpoint()]).log(LogLevel::Debug, log)).unwrap();
     client.kv().get("key").wait().unwrap();
     assert!(messages.try_iter().any(|message| message.contains(&server.endpoint())));
+}
+
+#[test]
+fn the_hook_sees_a_call_only_if_it_runs() {
+    let server = EtcdServer::start();
+    let (sender, calls) = mpsc::channel();
+    let config = Config::new().endpoints([server.endpoint()]).hook(move |_| {
+        let sender = sender.clone();
+        move |call: &CallInfo, error: Option<&Error>| {
+            sender.send((call.operation(), error.and_then(Error::api_code))).unwrap()
+        }
+    });
+    let client = Client::new(config).unwrap();
+    drop(client.kv().put("key", "value"));
+    client.kv().get("key").wait().unwrap();
+    block_on(client.leases().revoke(7)).unwrap_err();
+    let seen: Vec<_> = calls.try_iter().collect();
+    assert_eq!(seen, [("kv_get", None), ("lease_revoke", Some(ApiCode::LEASE_NOT_FOUND))]);
+}
+
+#[test]
+fn the_end_of_a_context_can_be_waited_for_and_awaited() {
+    let context = Context::new();
+    assert_eq!(context.wait_timeout(Duration::from_millis(1)).unwrap(), None);
+    let short = context.child_with_timeout(Duration::from_millis(20));
+    assert_eq!(block_on(short.done()).unwrap(), ErrorKind::DeadlineExceeded);
+    context.cancel();
+    assert_eq!(context.wait().unwrap(), ErrorKind::Canceled);
+    assert_eq!(block_on(context.done()).unwrap().name(), "ETCD_ERR_CANCELED");
+}
+
+#[test]
+fn advice_comes_in_the_words_that_are_asked_for() {
+    let client = Client::new(Config::new().endpoints(["http://127.0.0.1:1"])).unwrap();
+    let error = client.kv().scan("key", &GetOptions::new().prefix(true).from_key(true)).unwrap_err();
+    assert!(error.message_in(Wording::Etcdc).contains("--prefix and --from-key"), "{error}");
+}
+
+#[test]
+fn each_code_has_the_name_that_the_header_gives_it() {
+    let lines: Vec<_> = include_str!("../../include/etcd_client.h").lines().collect();
+    let mut compared = 0;
+    for (at, line) in lines.iter().enumerate() {
+        let Some((name, number)) = line.strip_prefix("#define ETCD_API_").and_then(|rest| rest.split_once(' ')) else {
+            continue;
+        };
+        // No supported release sends these.
+        if !lines[at - 2..at].concat().contains("(etcd 0.4)") {
+            assert_eq!(format!("{:?}", ApiCode::from(number.parse::<i32>().unwrap())), name);
+            compared += 1;
+        }
+    }
+    assert!(compared > 60, "{compared}");
 }

@@ -44,6 +44,7 @@ impl Members<'_> {
     }
 
     /// Adds a member with peer URLs such as `http://10.0.0.4:2380`. It counts towards the quorum at once, so start it soon.
+    #[expect(clippy::should_implement_trait, reason = "it is the name that etcd has for this call")]
     pub fn add(self, peer_urls: impl IntoIterator<Item: Into<String>>) -> Call<Member> {
         self.add_named(c"members_add", "peer_urls", texts(peer_urls), false)
     }

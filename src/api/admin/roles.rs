@@ -39,6 +39,7 @@ impl Client {
 
 impl Roles<'_> {
     /// Adds a role without permissions.
+    #[expect(clippy::should_implement_trait, reason = "it is the name that etcd has for this call")]
     pub fn add(self, role: &str) -> Call<()> {
         Call::new(self.client, c"auth_role_add", |_| {
             let role = owned(role)?;
