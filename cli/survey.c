@@ -160,7 +160,7 @@ void take_survey(struct survey *survey, etcd_client *client, int64_t timeout_ms,
     must(etcd_client_endpoints(client, &survey->endpoints, NULL), "endpoints");
     double start = now_seconds();
     survey->list_status = etcd_members_list(client, half, &survey->members, &survey->list_error);
-    int64_t listing_ms = (int64_t)((now_seconds() - start) * 1000);
+    int64_t listing_ms = survey->members ? (int64_t)((now_seconds() - start) * 1000) : 0;
 
     survey->count = survey->members ? etcd_members_len(survey->members) : etcd_strings_len(survey->endpoints);
     survey->probes = must_have(calloc(survey->count + 1, sizeof *survey->probes));

@@ -1,7 +1,7 @@
 //! Lets the calls that wait for a cluster take turns, so that a thousand of them cost it no more than a few. This only
 //! lengthens their pauses: it says nothing about a single server, and chooses none.
 
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use super::unavailable::has_reached_no_member;
@@ -21,6 +21,7 @@ const MIN_FAILED_RETRIES: usize = 8;
 pub struct Outage {
     /// Of all calls, since the last response.
     failed_retries: AtomicUsize,
+    failed_rounds: AtomicU64,
     /// The end of the last round that found the cluster down.
     seen_at: Mutex<Option<Instant>>,
 }
@@ -31,8 +32,14 @@ impl Outage {
         self.seen_at.lock().is_some_and(|at| clock::since(at) < SHARED_ROUND)
     }
 
+    /// How often every endpoint has failed a call.
+    pub fn failed_rounds(&self) -> u64 {
+        self.failed_rounds.load(Ordering::Relaxed)
+    }
+
     /// Takes the error of each endpoint.
     pub fn on_failed_round(&self, errors: &[Error]) {
+        self.failed_rounds.fetch_add(1, Ordering::Relaxed);
         if errors.iter().all(|error| matches!(error.status(), Status::Connect | Status::Dns)) {
             *self.seen_at.lock() = Some(clock::now());
         }

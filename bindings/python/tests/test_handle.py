@@ -38,6 +38,7 @@ class Handles(unittest.TestCase):
         header = (Path(__file__).parents[3] / "include/etcd_client.h").read_text(encoding="utf-8")
         owned = {name: kind for kind, name in re.findall(r"ETCD_API\s+struct (etcd_\w+) \*(etcd_\w+)\(", header)}
         self.assertIn("etcd_kv_get_async", owned)
+        del owned["etcd_future_call"]  # it is part of its future
         for name in SIGNATURES:
             for result in getattr(lib, name).restype, getattr(quick_lib, name).restype:
                 steps = vars(result).values() if inspect.isclass(result) and issubclass(result, Handle) else ()

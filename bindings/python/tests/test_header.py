@@ -25,6 +25,7 @@ NOT_USED = {
     r"kv_(update|transact|change_put|change_delete)": "the loop is in Python, so that Ctrl-C, exceptions and coroutines work",
     r"config_(add_\w+|set_(?!log|hook|lazy|dialer)\w+)": "etcd_config_set does it, and gives a reason",
     r"lock_acquire_for_lease": "it serves the replacement for etcd-cpp-apiv3",
+    r"watcher_options_set_(skip|linger_ms)": "they serve the replacement for python-etcd",
     r"config_read_env": "etcd_config_fill_from_env keeps the arguments",
     r"config_set_dialer": "only C, C++ and Go have a dialer",
     r"error_system_code": "Python has no dialer, and the message names the system's error",

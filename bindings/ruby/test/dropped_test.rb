@@ -3,7 +3,9 @@ require_relative "cluster"
 # With a large heap Ruby seldom collects garbage by itself. These programs turn that off.
 class DroppedTest < V3Test
   def output_of(source)
-    with_program("GC.disable; url = #{ENDPOINTS.inspect}; key = #{key.inspect}\n#{source}") { |output, _| output.read }
+    with_program("GC.disable; url = #{ENDPOINTS.inspect}; key = #{key.inspect}\n#{source}") do |output, process|
+      output.read.tap { process.join }
+    end
   end
 
   def test_dropped_clients_do_not_use_up_the_descriptors

@@ -14,6 +14,7 @@ use super::requests::send_limited;
 use super::turn::closed_turn;
 use crate::client::Client;
 use crate::client::call::Call;
+use crate::cluster::Cluster;
 use crate::cluster::call::unless_interrupted;
 use crate::common::error::{Error, Result};
 use crate::common::key_value::{self, Span};
@@ -44,11 +45,10 @@ pub fn acquire_for_lease(
     let value = value.map(|value| memory::copy_bytes(value, "a value")).transpose()?;
     let call = Call::write(move |dispatcher| async move {
         let api = dispatcher.into_v3();
-        let reconnects = &api.cluster().metrics.watch_reconnects;
-        let reconnects_before = reconnects.get();
+        let interruptions_before = interruptions(api.cluster());
         let result = acquire(&api, Session::borrow(client, lease), key, value.as_deref()).await;
         match result {
-            Err(error) if is_entry_gone(&api, &error) && reconnects.get() > reconnects_before => {
+            Err(error) if is_entry_gone(&api, &error) && interruptions(api.cluster()) != interruptions_before => {
                 let text = "the waiter's entry was lost while etcd was out of reach; check the lease, and ask again";
                 Err(Error::new(Status::Cluster, text).with_outcome(error.outcome()))
             }
@@ -56,6 +56,11 @@ pub fn acquire_for_lease(
         }
     });
     Ok(call.unlimited())
+}
+
+/// An outage breaks the waiter's watch, or keeps it from beginning.
+fn interruptions(cluster: &Cluster) -> u64 {
+    cluster.metrics.watch_reconnects.get() + cluster.ring.current().outage.failed_rounds()
 }
 
 /// The context of a session or of another lock can end the call with the same status.

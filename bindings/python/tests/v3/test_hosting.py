@@ -1,9 +1,11 @@
 """The package does its process no harm: real signals, slow log handlers, many waits, and what is dropped or closed twice."""
 
 import asyncio
+import contextlib
 import copy
 import dataclasses
 import gc
+import http.client
 import logging
 import pickle
 import socket
@@ -260,7 +262,11 @@ class ManyWaits(V3Test):
 class DeepListings(V3Test):
     def test_the_deepest_listing_can_be_read_compared_shown_and_copied(self):
         top = "/" + self.namespace.rstrip("/")
-        self.client.keys.set(top + "/a" * 4094, "deep")
+        # Without TLS, etcd takes so long a key only on a connection that has been used before.
+        with contextlib.closing(http.client.HTTPConnection(urlsplit(endpoints().split(",")[0]).netloc)) as connection:
+            for method, path in ("GET", "/version"), ("PUT", f"/v2/keys{top}{'/a' * 4094}?value=deep"):
+                connection.request(method, path)
+                connection.getresponse().read()
         self.addCleanup(self.client.keys.delete, top, recursive=True)
         listing = self.client.keys.get(top, recursive=True)
         node, levels = listing.node, 1

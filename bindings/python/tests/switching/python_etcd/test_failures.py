@@ -9,6 +9,8 @@ from libetcd_client.compat.etcd import _connection, _hosts
 
 from .support import PATIENCE, in_background, wait_until
 
+READ = "libetcd_client.compat.etcd.client.read_result"
+
 
 @pytest.fixture
 def relay(side, relay_to):
@@ -93,7 +95,7 @@ def test_a_call_waits_through_an_election_if_it_may_reconnect(v3_side, monkeypat
         monkeypatch.undo()
         raise without_leader(ClusterError)
 
-    monkeypatch.setattr(client._native.keys, "get", fail_once)
+    monkeypatch.setattr(READ, fail_once)
     with nullcontext() if allow_reconnect else pytest.raises(v3_side.etcd.EtcdConnectionFailed):
         assert client.read(v3_side.key).value == "a"
 
@@ -104,7 +106,7 @@ def test_the_wait_for_a_leader_ends_with_the_timeout_of_the_call(v3_side, monkey
         raise without_leader(kind)
 
     client = v3_side.connect(allow_reconnect=True)
-    monkeypatch.setattr(client._native.keys, "get", fail)
+    monkeypatch.setattr(READ, fail)
     began = clock.now
     with pytest.raises(v3_side.etcd.EtcdConnectionFailed):
         client.read(v3_side.key, timeout=2)
