@@ -72,7 +72,7 @@ def of_keys_api(protocol: int) -> list[Row]:
     contents = ["JSON", "Chinese", "binary"] if protocol == 3 else ["JSON", "Chinese"]
     rows = []
     for operation in ("keys-get", "keys-set"):
-        rows += [Row(protocol, operation), Row(protocol, operation, key_size=4000)]
+        rows += [Row(protocol, operation), Row(protocol, operation, key_size=1200)]
         rows += [Row(protocol, operation, size=LARGE, content=content) for content in contents]
     return [
         *rows,

@@ -88,6 +88,7 @@ fn a_loop_goes_on_through_an_outage_and_ends_after_a_lost_history() {
     server.kill();
     assert!(batches.next().unwrap().unwrap_err().is_transient());
     server.start_again();
+    server.wait_healthy();
     let client = client_of(&server);
     client.kv().put("key", "first").wait().unwrap();
     assert_eq!(batches.find_map(Result::ok).unwrap().events[0].kv.value(), b"first");

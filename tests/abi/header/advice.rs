@@ -8,11 +8,11 @@ use etcd_test_support::stage::include_dir;
 
 /// Texts that are no advice, and advice for mistakes that only a C program can make.
 const UNTRANSLATED: [(&str, &str); 15] = [
+    ("api/version.rs", "ETCD_BUILD_"),
     ("capi/border/future.rs", "etcd_future_take"),
     ("capi/client/monitoring.rs", "etcd_client"),
     ("capi/kv/arguments.rs", "ETCD_"),
     ("capi/status.rs", "ETCD_ERR_UNKNOWN"),
-    ("capi/version.rs", "ETCD_BUILD_"),
     ("client/environment.rs", "ETCD_ENDPOINTS"),
     ("client/settings/overrides.rs", "ETCD_CLIENT_SETTINGS"),
     ("client/settings/table.rs", "ETCD_ENDPOINTS"),
