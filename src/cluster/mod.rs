@@ -44,7 +44,7 @@ pub mod membership;
 pub mod move_signal;
 mod nearest;
 pub mod origins;
-mod outage;
+pub mod outage;
 pub mod policy;
 pub mod probe;
 pub mod reconnector;

@@ -20,7 +20,7 @@ pub struct Endpoints {
     preferred_count: usize,
     pin: AtomicUsize,
     pub(super) ranking: Mutex<LatencyRanking>,
-    pub(super) outage: Outage,
+    pub outage: Outage,
 }
 
 impl Endpoints {

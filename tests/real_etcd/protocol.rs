@@ -125,13 +125,13 @@ fn a_cut_connection_neither_hides_v2_nor_fails_the_first_call() {
 
 #[test]
 fn v3_is_found_at_a_port_for_grpc_alone() {
-    if skips_without(&["3.6"]) {
+    if skips_without(&["3.7"]) {
         return;
     }
     let files = TlsFiles::new();
     let http_port = format!("--listen-client-http-urls=http://127.0.0.1:{}", free_port());
     let plain = format!("http://127.0.0.1:{}", free_port());
-    let server = EtcdServer::builder().version("3.6").plain().tls(&files).also_listening(&plain);
+    let server = EtcdServer::builder().version("3.7").plain().tls(&files).also_listening(&plain);
     let server = server.extra_args([http_port]).start();
     let client = Config::new(&[]).endpoints(&[server.endpoint()]).ca_file(&files.ca_path()).patient().build();
     assert_eq!(spoken(&client), ETCD_PROTOCOL_V3);
