@@ -14,6 +14,7 @@ use crate::client;
 use crate::client::call::{Call as RawCall, PendingCall};
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::status::Status;
+use crate::ffi::panics;
 use crate::rt::callback;
 use crate::rt::callback::queue::PollTimeout;
 use crate::rt::context::Context;
@@ -104,9 +105,10 @@ impl<T: Output> Call<T> {
         let client = self.client.clone();
         let started = client.call(|_| {
             let context = self.own_context()?;
-            self.body?.start(&client, context.as_ref())
+            let body = self.body?;
+            panics::catch(|| body.start(&client, context.as_ref())).map_err(after_panic)?
         });
-        Pending::new(started.unwrap_or_else(|error| FutureHandle::failed(Self::kind(), after_panic(error))))
+        Pending::new(started.unwrap_or_else(|error| FutureHandle::failed(Self::kind(), error)))
     }
 
     /// `name` is that of the C function, without `etcd_`. `prepare` checks and copies the arguments. It may have an
@@ -142,9 +144,8 @@ impl<T: Output> Call<T> {
     }
 
     fn prepared(client: &Client, prepare: impl FnOnce(&Arc<client::Client>) -> Result<Body<T::Raw>>) -> Call<T> {
-        // Cloned first, because another thread of a C program may free its handle from here on.
         let client = client.clone();
-        let body = client.call(prepare).map_err(after_panic);
+        let body = client.call(|core| panics::catch(|| prepare(core)).map_err(after_panic)?);
         Call { client, body, context: None, timeout: None }
     }
 

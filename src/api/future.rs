@@ -179,6 +179,18 @@ impl FutureHandle {
         }
     }
 
+    /// Cancels a call whose result nobody will take, and tells its hook.
+    pub(super) fn abandon(&self) {
+        self.call.context.cancel();
+        if let Some(owner) = self.owner.as_ref().filter(|_| self.after.is_some()) {
+            let dropped = self.without_result(Error::new(Status::Canceled, "the future of the call was dropped"));
+            _ = owner.poison_on_panic(|| {
+                self.end_hook(Some(&dropped));
+                Ok(())
+            });
+        }
+    }
+
     fn end_hook(&self, error: Option<&Error>) {
         if let Some(after) = self.after.as_ref().and_then(|after| after.lock().take()) {
             after(error.map(|error| self.redact(error.clone())));

@@ -93,7 +93,7 @@ impl<T> Drop for Pending<T> {
         if self.running.is_inherited() {
             mem::forget(self.running.clone());
         } else if !self.running.is_ready() {
-            self.running.context().cancel();
+            self.running.abandon();
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The client's operations, as `capi` and `recipes` call them. This folder chooses the protocol of a call (`v2`, or
+//! The client's operations, as `api` and `recipes` call them. This folder chooses the protocol of a call (`v2`, or
 //! `compat` on v3) and starts it. It also owns the client's lifetime. Retries and deadlines are in
 //! `cluster`.
 //!

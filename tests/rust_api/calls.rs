@@ -159,6 +159,18 @@ fn the_hook_sees_a_call_only_if_it_runs() {
 }
 
 #[test]
+fn the_hook_hears_that_a_dropped_future_was_cancelled() {
+    let (_listener, config) = silent_server();
+    let (sender, ends) = mpsc::channel();
+    let config = config.hook(move |_| {
+        let sender = sender.clone();
+        move |_: &CallInfo, error: Option<&Error>| sender.send(error.map(Error::kind)).unwrap()
+    });
+    drop(Client::new(config).unwrap().kv().get("key").start());
+    assert_eq!(ends.try_iter().collect::<Vec<_>>(), [Some(ErrorKind::Canceled)]);
+}
+
+#[test]
 fn the_end_of_a_context_can_be_waited_for_and_awaited() {
     let context = Context::new();
     assert_eq!(context.wait_timeout(Duration::from_millis(1)).unwrap(), None);

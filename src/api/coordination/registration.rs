@@ -64,7 +64,9 @@ impl Registration {
     /// Another program has overwritten the key, or the client is closed.
     pub fn set_value(&self, value: impl AsRef<[u8]>) -> Result<()> {
         let value = value.as_ref();
-        self.client().call(|_| self.owned.object.set_value(value)).map_err(Error)
+        // Another thread of a C program may free its handle while the value is copied.
+        let owned = self.owned.clone();
+        owned.client.call(|_| owned.object.set_value(value)).map_err(Error)
     }
 
     /// Ends the registration, and deletes its key. If a request fails, the client deletes the key in the background.

@@ -68,9 +68,11 @@ unsafe fn prepared<H: Owner, T: Output>(
     prepare: impl FnOnce(&H::Value) -> Result<Call<T>>,
 ) -> Result<(Call<T>, Option<Context>)> {
     let value = guard::required(H::NAME, owner.cast_const())?;
+    // Cloned first, because another thread may free the handle from here on.
+    let client = H::client(value).clone();
     let context = guard::optional("context", context)?.cloned();
     // A client that is unusable is reported before an argument that is.
-    let call = prepare(value).or_else(|error| H::client(value).call(|_| Err(error)))?;
+    let call = prepare(H::lend(value, &client)).or_else(|error| client.call(|_| Err(error)))?;
     Ok((call, context))
 }
 

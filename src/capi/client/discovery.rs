@@ -56,7 +56,7 @@ pub unsafe extern "C" fn etcd_discover_srv_at(
     endpoints: *mut *mut etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let new = || Ok(Discovery::new().name_servers(string_list::texts("name_servers", name_servers)?));
+    let new = || Ok(Discovery::new().name_servers(string_list::owned("name_servers", name_servers)?));
     discover(context, new, domain, service_name, endpoints, error)
 }
 

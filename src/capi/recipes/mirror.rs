@@ -66,8 +66,7 @@ pub unsafe extern "C" fn etcd_mirror_new(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(mirror, ptr::null_mut());
-    guard::fallible(error, || {
-        let client = guard::required("client", client.cast_const())?;
+    call::direct(client, ptr::null(), error, |client, _| {
         guard::present("mirror", mirror)?;
         let new = client.mirror(strings::bytes("prefix", prefix, prefix_len)?).map_err(api::Error::into_raw)?;
         out::put(mirror, handle::give(new));

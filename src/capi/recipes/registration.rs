@@ -65,8 +65,7 @@ pub unsafe extern "C" fn etcd_registration_new(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(registration, ptr::null_mut());
-    guard::fallible(error, || {
-        let client = guard::required("client", client.cast_const())?;
+    call::direct(client, ptr::null(), error, |client, _| {
         guard::present("registration", registration)?;
         let key = strings::bytes("key", key, key_len)?;
         out::put(
@@ -119,8 +118,7 @@ pub unsafe extern "C" fn etcd_registration_set_value(
     value: *const c_char,
     value_len: usize,
 ) -> etcd_status {
-    guard::status(|| {
-        let registration = guard::required("registration", registration.cast_const())?;
+    call::direct(registration, ptr::null(), ptr::null_mut(), |registration, _| {
         registration.set_value(strings::bytes("value", value, value_len)?).map_err(api::Error::into_raw)
     })
 }

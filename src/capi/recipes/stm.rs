@@ -284,8 +284,9 @@ pub unsafe extern "C" fn etcd_kv_stm_get_async(
 
 unsafe fn change(stm: *mut etcd_kv_stm, body: impl FnOnce(&Stm) -> Result<()>) -> etcd_status {
     guard::status(|| {
-        let stm = guard::required("stm", stm.cast_const())?;
-        stm.step(|| body(stm))
+        // Cloned, because another thread may free the handle meanwhile.
+        let stm = guard::required("stm", stm.cast_const())?.clone();
+        stm.step(|| body(&stm))
     })
 }
 
@@ -329,7 +330,7 @@ pub unsafe extern "C" fn etcd_kv_stm_delete(stm: *mut etcd_kv_stm, key: *const c
 /// Does nothing and returns false if stm is NULL or inherited, or its commit has begun.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_stm_discard(stm: *mut etcd_kv_stm) -> bool {
-    guard::infallible(false, || handle::borrow(stm.cast_const()).is_some_and(Stm::discard))
+    guard::infallible(false, || handle::borrow(stm.cast_const()).cloned().is_some_and(|stm| stm.discard()))
 }
 
 /// Applies the writes in one transaction, if none of the keys that were read has changed. `response` may be NULL, and
