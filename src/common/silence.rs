@@ -21,6 +21,13 @@ impl Silence {
         }
     }
 
+    /// Records a response that says nothing about the requests which were sent before `sent_at`.
+    pub fn end_unless_older_than(&self, sent_at: Instant) {
+        if self.since.lock().is_some_and(|since| since >= sent_at) {
+            self.end();
+        }
+    }
+
     /// Records a request that has had no response since `sent_at`. Returns true once for each `limit` of silence.
     pub fn has_reached(&self, limit: Duration, sent_at: Instant, now: Instant) -> bool {
         let mut since = self.since.lock();

@@ -8,6 +8,7 @@ use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use super::login::Login;
 use super::refusal;
 use super::resends::{Ending, Resends, Situation, Step, Token};
+use super::wire::method;
 use crate::cluster::Cluster;
 use crate::cluster::attempt::Failed;
 use crate::cluster::endpoint::Endpoint;
@@ -91,7 +92,14 @@ pub async fn send(
         };
         let is_token_served = is_token_served(&reply);
         if is_token_served && let Token::Of(Some(login)) = token {
-            login.on_response(clock::now().saturating_duration_since(sent_at));
+            let took = clock::now().saturating_duration_since(sent_at);
+            // etcd 3.4 tells its status without looking at the token, and the client asks for that beside blocked calls.
+            if exchange.request.method == method::STATUS {
+                login.silence.end_unless_older_than(sent_at);
+                login.end_trust_if_quick(took);
+            } else {
+                login.on_response(took);
+            }
         }
         match (step, &mut user) {
             (Step::LogIn, Some(LoggedIn { attempt, login, .. })) => {

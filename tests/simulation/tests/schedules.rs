@@ -125,6 +125,7 @@ schedules! {
     a_state_on_a_slow_link_never_arrives,
     a_watcher_on_a_slow_link_downloads_one_batch_for_ever,
     a_token_of_a_former_cluster_is_never_replaced,
+    a_status_is_told_beside_calls_with_the_token_of_a_former_cluster,
     a_mirror_keeps_the_keys_of_a_former_cluster,
     a_registration_keeps_a_restored_value,
     a_restored_entry_blocks_the_lock,
