@@ -30,10 +30,13 @@ pub(super) struct Expiry {
 impl Leadership {
     pub(super) fn new(pulses: &[Pulse]) -> Leadership {
         let mut gaps = Vec::new();
-        for (before, after) in pulses.iter().zip(pulses.iter().skip(1)) {
+        for (position, (before, after)) in pulses.iter().zip(pulses.iter().skip(1)).enumerate() {
             let during = before.during.start..after.during.end;
-            let has_election = before.term != after.term;
-            if has_election || during.end - during.start > MAX_PULSE_SPAN {
+            let is_stall = during.end - during.start > MAX_PULSE_SPAN;
+            // A pulse has the term from before its write, which may have been the first of the next leader.
+            let precedes_new_term = pulses.get(position + 2).is_some_and(|next| next.term != after.term);
+            let has_election = before.term != after.term || (is_stall && precedes_new_term);
+            if has_election || is_stall {
                 gaps.push(Gap { during, has_election });
             }
         }
