@@ -25,7 +25,7 @@
 //! | [`capi`] | the same library as C functions |
 
 // Each folder imports only the folders before it: `common`, `ffi`, `rt`, `types`, `net`, `cluster`, `v2`, `v3`,
-// `compat`, `client`, `recipes`, `api`, `capi`. CONTRIBUTING.md says what each one knows, and follows a call through them.
+// `compat`, `client`, `recipes`, `api`, `migrate`, `capi`. CONTRIBUTING.md says what each one knows, and follows a call through them.
 
 #![deny(
     clippy::unwrap_used,
@@ -57,6 +57,8 @@ mod cluster;
 mod common;
 mod compat;
 mod ffi;
+#[cfg(feature = "migrate")]
+pub mod migrate;
 mod net;
 mod recipes;
 mod rt;

@@ -7,8 +7,10 @@ use std::path::{Path, PathBuf};
 use syn::visit::{self, Visit};
 
 /// Each folder imports only the folders before it.
-const FOLDERS: [&str; 13] =
-    ["common", "ffi", "rt", "types", "net", "cluster", "v2", "v3", "compat", "client", "recipes", "api", "capi"];
+const FOLDERS: [&str; 14] = [
+    "common", "ffi", "rt", "types", "net", "cluster", "v2", "v3", "compat", "client", "recipes", "api", "migrate",
+    "capi",
+];
 
 /// Imports that are forbidden although the order allows them.
 const FORBIDDEN: [(&str, &str); 5] =
@@ -17,7 +19,7 @@ const FORBIDDEN: [(&str, &str); 5] =
 /// All that `capi` may import, because it only converts.
 const FOR_CAPI: [&str; 3] = ["ffi", "api", "capi"];
 
-const PUBLIC_MODULES: [&str; 2] = ["capi", "testing"];
+const PUBLIC_MODULES: [&str; 3] = ["capi", "migrate", "testing"];
 
 const FOLDERS_WITH_UNSAFE: [&str; 2] = ["ffi", "capi"];
 

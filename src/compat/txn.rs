@@ -49,6 +49,12 @@ pub fn has_lease_above(key: Bytes, lease: i64) -> Compare {
 }
 
 /// A missing key has revision 0.
+#[cfg(feature = "migrate")]
+pub fn was_created_at(key: Bytes, revision: i64) -> Compare {
+    compare(key, CompareResult::Equal, CompareTarget::Create, TargetUnion::CreateRevision(revision))
+}
+
+/// A missing key has revision 0.
 pub fn was_changed_at(key: Bytes, revision: i64) -> Compare {
     compare(key, CompareResult::Equal, CompareTarget::Mod, TargetUnion::ModRevision(revision))
 }
