@@ -36,8 +36,11 @@ set_ttls 900
 carry_in_batches 80
 expect_leases 800 900
 before=$(leases /services/)
-set_ttls 800
-carry_in_batches 80
+wait_until lasts /services/99/instance/ 800 880
+set_ttls 890
+# A read proves each renewal, and those go side by side.
+carry_in_batches 180
+expect lasts /services/99/instance/host 881 900
 expect test "$(leases /services/)" = "$before"
 carry 0 /services --verify
 
