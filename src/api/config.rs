@@ -185,7 +185,7 @@ impl Config {
         self.set(name, path.as_os_str().as_encoded_bytes())
     }
 
-    fn change(mut self, change: impl FnOnce(&mut RawConfig) -> Result<()>) -> Config {
+    pub(super) fn change(mut self, change: impl FnOnce(&mut RawConfig) -> Result<()>) -> Config {
         self.refusal.note(change(&mut self.raw));
         self
     }

@@ -19,6 +19,8 @@ mod context;
 pub mod coordination;
 mod endpoints;
 mod error;
+#[doc(hidden)]
+pub mod etcdc;
 mod future;
 mod hook;
 mod key_value;

@@ -1,0 +1,74 @@
+//! Reads values and passwords from stdin or from the terminal.
+
+use std::fs::File;
+use std::io::{self, Read};
+
+/// The most bytes that the library takes for one argument.
+pub const MAX_VALUE_BYTES: u64 = 256 << 20;
+const MAX_PASSWORD_BYTES: u64 = 4096;
+
+/// Stdin without a buffer. Unlike `io::stdin`, it does not take a closed one for an empty one.
+pub fn stdin() -> io::Result<File> {
+    #[cfg(unix)]
+    let copy = std::os::fd::AsFd::as_fd(&io::stdin()).try_clone_to_owned();
+    #[cfg(windows)]
+    let copy = std::os::windows::io::AsHandle::as_handle(&io::stdin()).try_clone_to_owned();
+    copy.map(File::from)
+}
+
+/// All of stdin. The error is a whole message.
+pub fn value() -> Result<Vec<u8>, String> {
+    let mut value = Vec::new();
+    let read = stdin().and_then(|stdin| stdin.take(MAX_VALUE_BYTES + 1).read_to_end(&mut value));
+    match read {
+        Ok(length) if length as u64 <= MAX_VALUE_BYTES => Ok(value),
+        Ok(_) => Err("the value cannot be read from stdin: it is larger than 256 MiB".to_owned()),
+        Err(error) => Err(format!("the value cannot be read from stdin: {error}")),
+    }
+}
+
+/// Asks at the terminal, without echo. None if there is no terminal.
+pub fn ask_password(owner: &str) -> Option<String> {
+    rpassword::prompt_password(format!("Password of {owner}: ")).ok()
+}
+
+/// Reads a line of stdin, and nothing beyond it. None if stdin has ended. The error is a whole message.
+pub fn password_from_stdin() -> Result<Option<String>, String> {
+    let Ok(stdin) = stdin() else { return Ok(None) };
+    first_line(stdin).map_err(|error| format!("the password cannot be read from stdin: {error}"))
+}
+
+fn first_line(input: impl Read) -> io::Result<Option<String>> {
+    let mut line = Vec::new();
+    #[allow(clippy::unbuffered_bytes, reason = "what follows the line belongs to the command, or to its program")]
+    for byte in input.take(MAX_PASSWORD_BYTES + 1).bytes() {
+        line.push(byte?);
+        if line.ends_with(b"\n") {
+            break;
+        }
+    }
+    if line.len() as u64 > MAX_PASSWORD_BYTES {
+        return Err(io::Error::other("it is longer than 4096 bytes"));
+    }
+    // UTF-16 without a byte order mark is valid UTF-8 with zero bytes.
+    let Some(text) = String::from_utf8(line).ok().filter(|text| !text.contains('\0')) else {
+        return Err(io::Error::other("it is not text in UTF-8; save the file as that"));
+    };
+    let password = text.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n']);
+    Ok(if text.is_empty() { None } else { Some(password.to_owned()) })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::first_line;
+
+    #[test]
+    fn a_password_is_the_text_of_its_line_or_is_refused() {
+        assert_eq!(first_line(&b"\xef\xbb\xbfsecret\r\nmore"[..]).unwrap().unwrap(), "secret");
+        assert_eq!(first_line(&b"\n"[..]).unwrap().unwrap(), "");
+        assert_eq!(first_line(&b""[..]).unwrap(), None);
+        assert!(first_line(&b"s\0e\0c\0\n\0"[..]).is_err());
+        assert!(first_line(&b"\xff\xfes\0\n\0"[..]).is_err());
+        assert!(first_line(std::io::repeat(b'a')).is_err());
+    }
+}

@@ -1,0 +1,48 @@
+//! What all commands print with: stdout, lines on stderr, escaped text, JSON and the progress line.
+
+pub mod json;
+pub mod progress;
+pub mod text;
+
+use std::fmt;
+use std::io::{self, BufWriter, IsTerminal, Write};
+
+const BUFFER_BYTES: usize = 64 << 10;
+
+/// Stdout. What stays in its buffer is written at the end of the command.
+pub type Out = BufWriter<io::Stdout>;
+
+pub fn stdout() -> Out {
+    // On a terminal, the lines must keep their order with those of stderr.
+    BufWriter::with_capacity(if Stream::Stdout.is_terminal() { 0 } else { BUFFER_BYTES }, io::stdout())
+}
+
+#[derive(Clone, Copy)]
+pub enum Stream {
+    Stdout,
+    Stderr,
+}
+
+impl Stream {
+    /// Asks the system only once, so it can be called for each key.
+    pub fn is_terminal(self) -> bool {
+        static STDOUT: std::sync::LazyLock<bool> = std::sync::LazyLock::new(|| io::stdout().is_terminal());
+        static STDERR: std::sync::LazyLock<bool> = std::sync::LazyLock::new(|| io::stderr().is_terminal());
+        match self {
+            Stream::Stdout => *STDOUT,
+            Stream::Stderr => *STDERR,
+        }
+    }
+}
+
+/// Like `eprintln`, but makes room in the progress line, and does not panic. Any thread may use it.
+macro_rules! tell {
+    ($($arguments:tt)*) => { $crate::output::tell_line(format_args!($($arguments)*)) };
+}
+pub(crate) use tell;
+
+pub fn tell_line(line: fmt::Arguments<'_>) {
+    let line = format!("{line}\n");
+    // There is no other place to report a failure of stderr.
+    progress::suspend(|| io::stderr().write_all(line.as_bytes())).ok();
+}
