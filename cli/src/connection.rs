@@ -6,11 +6,11 @@ use std::ffi::OsStr;
 use std::io::{self, IsTerminal};
 use std::time::Duration;
 
-use etcd_client::{Client, Config, Error, ErrorKind, LogLevel, etcdc};
+use etcd_client::{Client, Config, Error, ErrorKind, LogLevel, Wording};
 
 use crate::advice::{self, Origins};
 use crate::arguments::Global;
-use crate::failure::{Exit, Failure, Reporter, Result};
+use crate::failure::{Exit, Failure, Reporter, Result, message};
 use crate::input;
 use crate::output::text::escaped;
 use crate::output::{json, tell};
@@ -50,7 +50,7 @@ pub struct Settings {
 impl Settings {
     /// Has the library's defaults, and reads no variable.
     pub fn new(command: &'static str) -> Settings {
-        Settings { config: etcdc::config(), origins: Origins::default(), command }
+        Settings { config: Config::new().log_wording(Wording::Etcdc), origins: Origins::default(), command }
     }
 
     /// Has the options, and the variables where there is no option. It may ask for a password.
@@ -80,18 +80,17 @@ impl Settings {
         }
         settings.set("endpoints", global.endpoints.as_ref(), "--endpoints")?;
         settings.read_login(global)?;
-        settings.config = etcdc::fill_from_env(settings.config);
+        settings.config = settings.config.fill_from_env(&[]);
         Ok(settings)
     }
 
     /// Sets the library's setting `name` if there is a value. `source` is the option or the variable that gave it.
     pub fn set(&mut self, name: &str, value: Option<impl AsRef<OsStr>>, source: &str) -> Result<()> {
         let Some(value) = value else { return Ok(()) };
-        let changed = self.config.clone().set(name, value.as_ref().as_encoded_bytes());
-        self.config = etcdc::checked(changed).map_err(|error| {
-            Failure::usage(format_args!("{}\nThat setting is from {source}.", etcdc::message(&error)))
-        })?;
-        Ok(())
+        self.config = self.config.clone().set(name, value.as_ref().as_encoded_bytes());
+        self.config
+            .check()
+            .map_err(|error| Failure::usage(format_args!("{}\nThat setting is from {source}.", message(&error))))
     }
 
     pub fn set_key_password(&mut self, password: Option<impl AsRef<OsStr>>, source: &str) -> Result<()> {
@@ -101,14 +100,9 @@ impl Settings {
         self.set("key_password", password, source)
     }
 
-    /// The limit of a call, if it has one.
-    pub fn timeout(&self) -> Option<Duration> {
-        etcdc::request_timeout(&self.config)
-    }
-
     /// Creates the client, which sends nothing yet. An error is printed with `subject`.
     pub fn connect(self, global: &Global, subject: Option<&[u8]>) -> Result<Connection> {
-        let has_several_endpoints = etcdc::has_several_endpoints(&self.config);
+        let has_several_endpoints = self.config.endpoint_count() > 1;
         let reporter = Reporter {
             command: self.command,
             is_json: global.json,
@@ -133,15 +127,14 @@ impl Settings {
         }
         // The library wants a unit.
         let seconds = text.parse().ok().and_then(|seconds| Duration::try_from_secs_f64(seconds).ok());
-        let changed = match seconds {
+        self.config = match seconds {
             Some(seconds) if seconds.as_secs() <= 1_000_000_000 => self.config.clone().request_timeout(seconds),
             _ => self.config.clone().set("request_timeout", text),
         };
-        self.config = etcdc::checked(changed).map_err(|_| {
+        self.config.check().map_err(|_| {
             let expected = "a number of seconds, such as 5 or 0.5, or a duration such as 500ms";
             Failure::usage(format_args!("--timeout: '{}' is not {expected}", escaped(text)))
-        })?;
-        Ok(())
+        })
     }
 
     fn read_login(&mut self, global: &Global) -> Result<()> {

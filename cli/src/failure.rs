@@ -4,21 +4,16 @@ use std::borrow::Cow;
 use std::fmt::Display;
 use std::io::{self, IsTerminal};
 
-use etcd_client::etcdc::{self, RefusalCode};
-use etcd_client::{Error, ErrorKind, Outcome};
+use etcd_client::{ApiCode, Error, ErrorKind, Outcome, Wording};
 use serde::Serialize;
 
 use crate::advice::Origins;
 use crate::output::text::{Colour, escaped, paint};
 use crate::output::{Stream, json, progress, tell};
 
-/// The codes with which the keys API refuses a request.
-pub mod keys_code {
-    pub const KEY_NOT_FOUND: i32 = 100;
-    pub const COMPARE_FAILED: i32 = 101;
-    pub const NOT_FILE: i32 = 102;
-    pub const NODE_EXISTS: i32 = 105;
-    pub const UNAUTHORIZED: i32 = 110;
+/// The error's message, whose advice names flags and commands.
+pub fn message(error: &Error) -> String {
+    error.message_in(Wording::Etcdc)
 }
 
 /// The exit codes, which the manual explains.
@@ -48,20 +43,24 @@ impl Exit {
             ErrorKind::Api => Exit::of_refusal(error),
             ErrorKind::Auth => Exit::NotAllowed,
             ErrorKind::Members => Exit::Refused,
-            _ if etcdc::is_unreachable(error) => Exit::Unreachable,
+            _ if error.is_unreachable() => Exit::Unreachable,
             _ => Exit::Other,
         }
     }
 
     fn of_refusal(error: &Error) -> Exit {
-        use RefusalCode::{AuthFailed, AuthOldRevision, InvalidAuthToken, PermissionDenied, UserEmpty};
-        // The destination of migrate answers with the codes of the v3 API.
-        let denials = [UserEmpty, AuthFailed, PermissionDenied, InvalidAuthToken, AuthOldRevision];
         match error.api_code() {
-            Some(keys_code::KEY_NOT_FOUND) => Exit::NoSuchKey,
-            Some(keys_code::COMPARE_FAILED | keys_code::NODE_EXISTS) => Exit::CompareFailed,
-            Some(keys_code::UNAUTHORIZED) => Exit::NotAllowed,
-            _ if denials.into_iter().any(|code| etcdc::is_refusal(error, code)) => Exit::NotAllowed,
+            Some(ApiCode::KEY_NOT_FOUND) => Exit::NoSuchKey,
+            Some(ApiCode::COMPARE_FAILED | ApiCode::NODE_EXIST) => Exit::CompareFailed,
+            // The destination of migrate answers with the codes of the v3 API.
+            Some(
+                ApiCode::UNAUTHORIZED
+                | ApiCode::USER_EMPTY
+                | ApiCode::AUTH_FAILED
+                | ApiCode::PERMISSION_DENIED
+                | ApiCode::INVALID_AUTH_TOKEN
+                | ApiCode::AUTH_OLD_REVISION,
+            ) => Exit::NotAllowed,
             _ => Exit::Refused,
         }
     }
@@ -155,8 +154,8 @@ impl Reporter {
             Some(subject) => format!("etcdc: {} {}:", self.command, escaped(subject)),
             None => format!("etcdc: {}:", self.command),
         };
-        tell!("{} {}", paint(Stream::Stderr, Colour::Red, &label), escaped(etcdc::message(error)));
-        if error.api_code() == Some(keys_code::NOT_FILE) {
+        tell!("{} {}", paint(Stream::Stderr, Colour::Red, &label), escaped(message(error)));
+        if error.api_code() == Some(ApiCode::NOT_FILE) {
             tell!("  It is a directory: etcdc ls lists it, etcdc rm --dir or --recursive deletes it.");
         }
         if error.is_key_not_found() && subject.is_some_and(|key| !key.starts_with(b"/")) {
@@ -167,7 +166,7 @@ impl Reporter {
         }
         if self.lists_attempts {
             for (number, attempt) in error.list().enumerate() {
-                tell!("  endpoint #{number}: {}", escaped(etcdc::message(&attempt)));
+                tell!("  endpoint #{number}: {}", escaped(message(&attempt)));
             }
         }
     }
@@ -183,15 +182,15 @@ impl Reporter {
     fn object<'a>(&self, subject: Option<&'a [u8]>, error: &Error) -> ErrorObject<'a> {
         let attempt_object = |attempt: Error| AttemptObject {
             endpoint: attempt.endpoint().unwrap_or_default().to_owned(),
-            error: etcdc::status_name(&attempt),
-            message: etcdc::message(&attempt),
+            error: attempt.kind().name(),
+            message: message(&attempt),
         };
         ErrorObject {
-            error: etcdc::status_name(error),
+            error: error.kind().name(),
             command: self.command,
             key: subject.map(String::from_utf8_lossy),
-            message: etcdc::message(error),
-            api_code: error.api_code().unwrap_or(0),
+            message: message(error),
+            api_code: error.api_code().map_or(0, i32::from),
             maybe_applied: error.outcome() != Outcome::NotApplied,
             exit_code: Exit::of(error) as u8,
             endpoints: error.list().map(attempt_object).collect(),

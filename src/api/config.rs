@@ -176,6 +176,11 @@ impl Config {
         settings::describe(&self.raw)
     }
 
+    /// How many endpoints it has been given. With none, the client uses 127.0.0.1:2379.
+    pub fn endpoint_count(&self) -> usize {
+        self.raw.endpoints.len()
+    }
+
     pub(super) fn into_raw(self) -> Result<RawConfig> {
         self.refusal.check()?;
         Ok(self.raw)
@@ -185,7 +190,7 @@ impl Config {
         self.set(name, path.as_os_str().as_encoded_bytes())
     }
 
-    pub(super) fn change(mut self, change: impl FnOnce(&mut RawConfig) -> Result<()>) -> Config {
+    fn change(mut self, change: impl FnOnce(&mut RawConfig) -> Result<()>) -> Config {
         self.refusal.note(change(&mut self.raw));
         self
     }

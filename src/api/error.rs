@@ -124,6 +124,11 @@ impl Error {
         self.0.is_role_not_found()
     }
 
+    /// Whether no endpoint gave a usable response, for any reason but the call's deadline.
+    pub fn is_unreachable(&self) -> bool {
+        (Status::Cluster.number()..Status::Api.number()).contains(&self.0.status().number())
+    }
+
     /// Whether waiting can cure this error of a watcher, so that the program should read again. It does not tell whether
     /// a write may be repeated: see [`outcome`](Error::outcome).
     pub fn is_transient(&self) -> bool {

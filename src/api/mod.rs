@@ -19,8 +19,6 @@ mod context;
 pub mod coordination;
 mod endpoints;
 mod error;
-#[doc(hidden)]
-pub mod etcdc;
 mod future;
 mod hook;
 mod key_value;
