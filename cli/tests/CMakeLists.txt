@@ -35,6 +35,7 @@ add_script(installed long NO_ETCD)
 
 add_script(advice slow TOOL openssl)
 add_script(data_format slow TOOL curl)
+add_script(migrate_many slow TOOL curl)
 add_script(tls slow NO_ETCD TOOL openssl)
 add_script(with_etcd slow NO_ETCD TOOL openssl)
 foreach(name completion ctl ctl_against_etcdctl ctl_login ctl_scripts ctl_stream dead_member health_behind_proxy usage watching)
