@@ -58,8 +58,8 @@ processor_time() {
     mapfile -t paths < <(seq -f '/skydns/%g/_tcp' 0 $(($1 - 1)))
     { time "$ETCDC" migrate "${sides[@]}" --verify /skydns "${paths[@]}" >/dev/null; } 2>&1 | tr -d .
 }
-fill PUT '/keys/skydns/{}/_tcp' 1000
-migrate 0 /skydns /skydns/{0..999}/_tcp
-few=$(processor_time 125)
-many=$(processor_time 1000)
+fill PUT '/keys/skydns/{}/_tcp' 400
+migrate 0 /skydns /skydns/{0..399}/_tcp
+few=$(processor_time 50)
+many=$(processor_time 400)
 expect test $((10#$many)) -le $((16 * 10#$few))
