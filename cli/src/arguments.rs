@@ -3,12 +3,39 @@
 use std::ffi::OsString;
 
 use clap::builder::{NonEmptyStringValueParser, OsStringValueParser, TypedValueParser};
-use clap::{ArgAction, Args, Parser, Subcommand, ValueHint};
+use clap::{ArgAction, Args, CommandFactory, Parser, Subcommand};
 
-use crate::migrate;
+use crate::commands::{generate, read, watch, write};
+use crate::{migrate, words};
+
+const ABOUT: &str = "A command-line etcd client.
+
+get, set, mk, rm, ls and watch use the keys API: a tree of keys and directories, over etcd's v2 or v3. ctl uses the v3 \
+API, whose flat keys, such as 'greeting', are not in that tree.";
+
+const AFTER_HELP: &str = "\
+'etcdc help COMMAND' lists the options of a command. What no option gives comes
+from etcdctl's variables, such as ETCDCTL_CACERT. Options may stand anywhere.
+After -- there are none, so that a value can begin with '-', or be '-'.
+
+Exit codes:
+  0  done; watch: ended by SIGINT, SIGTERM or --count
+  1  no such key
+  2  wrong usage, or an argument that cannot be used; nothing was changed
+  3  the comparison failed, or the key exists already; migrate: the sides differ
+  4  no endpoint gave a usable answer
+  5  --timeout was over
+  6  not allowed: user, password or permission
+  7  refused for another reason, such as a directory in place of a key
+  8  health: a member is not healthy
+  9  nobody knows whether the write happened: look before sending it again
+ 10  anything else: an invalid answer, or output that cannot be written
+141  the reader of the output went away (SIGPIPE), as with | head";
 
 #[derive(Parser)]
-#[command(name = "etcdc", bin_name = "etcdc", version, args_override_self = true, max_term_width = 80)]
+#[command(name = "etcdc", version = etcd_client::VERSION, about = ABOUT, after_help = AFTER_HELP, max_term_width = 80)]
+#[command(args_override_self = true, disable_help_subcommand = true, disable_help_flag = true)]
+#[command(disable_version_flag = true, propagate_version = true, arg_required_else_help = false)]
 pub struct Arguments {
     #[command(subcommand)]
     pub command: Command,
@@ -18,8 +45,41 @@ pub struct Arguments {
 
 #[derive(Subcommand)]
 pub enum Command {
+    /// Print a key's value and a newline
+    Get(read::Get),
+    /// Set a key
+    Set(write::Set),
+    /// Make a directory
+    Mk(write::Mk),
+    /// Delete a key or a directory
+    Rm(write::Rm),
+    /// List keys, one on a line
+    Ls(read::Ls),
+    /// Print changes until SIGINT or SIGTERM
+    Watch(watch::Watch),
     /// Copy keys from the v2 store to the keys API over v3
     Migrate(Box<migrate::Arguments>),
+    /// Run a command of etcdctl, or export, import or history
+    Ctl,
+    /// Show the state of the cluster and of each member
+    Health,
+    /// List the members of the cluster
+    Members,
+    /// Print the versions of library, server and cluster
+    Version,
+    /// Print the help of a command
+    Help {
+        /// The command, such as 'set' or 'ctl put'
+        #[arg(value_name = "COMMAND")]
+        words: Vec<OsString>,
+    },
+    /// Print a generated file of the source tree
+    #[command(hide = true)]
+    Generate { file: generate::File },
+}
+
+pub fn definition() -> clap::Command {
+    words::with_plain_values(Arguments::command())
 }
 
 /// The options of every command but `ctl`.
@@ -29,39 +89,39 @@ pub struct Global {
     /// The endpoints, as comma-separated URLs
     ///
     /// The default is in ETCDCTL_ENDPOINTS or ETCD_ENDPOINTS, and otherwise 127.0.0.1:2379.
-    #[arg(long, global = true, value_name = "URLS", value_parser = filled_text(), value_hint = ValueHint::Other)]
+    #[arg(long, global = true, value_name = "URLS", value_parser = filled_text())]
     pub endpoints: Option<String>,
     /// The timeout of the whole call; 5 by default, 0 for none
     ///
     /// Decimals are allowed, and so is a unit, as in 500ms. watch has no timeout by default.
-    #[arg(long, global = true, value_name = "SECONDS", value_hint = ValueHint::Other)]
+    #[arg(long, global = true, value_name = "SECONDS")]
     pub timeout: Option<String>,
     /// Trust only the CAs in this PEM file
     ///
     /// Here and in --cert and --key, an empty path means no file. Each endpoint then needs its scheme, and an empty
     /// --cacert is refused beside an endpoint with TLS.
-    #[arg(long, global = true, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    #[arg(long, global = true, value_name = "FILE")]
     pub cacert: Option<OsString>,
     /// The client certificate, in PEM
-    #[arg(long, global = true, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    #[arg(long, global = true, value_name = "FILE")]
     pub cert: Option<OsString>,
     /// Its private key; by default, the one in the file of --cert
-    #[arg(long, global = true, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    #[arg(long, global = true, value_name = "FILE")]
     pub key: Option<OsString>,
     /// The password of a key that is encrypted in PKCS#8
     ///
     /// Other users can see an option, so prefer ETCD_KEY_PASSWORD. etcdc ctl has this option too, with the variable
     /// ETCDCTL_KEY_PASSWORD.
-    #[arg(long, global = true, value_name = "TEXT", allow_hyphen_values = true, value_hint = ValueHint::Other)]
+    #[arg(long, global = true, value_name = "TEXT")]
     pub key_password: Option<OsString>,
     /// The user; by default, the one in ETCD_USER
     ///
     /// The password is in ETCD_PASSWORD, or is read from the terminal without echo.
-    #[arg(long, global = true, value_name = "NAME", value_parser = filled_text(), value_hint = ValueHint::Other)]
+    #[arg(long, global = true, value_name = "NAME", value_parser = filled_text())]
     pub user: Option<String>,
     /// The API of etcd that serves the command
     ///
-    /// It is v2, v3 or auto. The default is auto, which is v2 if the cluster serves it. The two have separate keys and
+    /// The default is auto, which is v2 if the cluster serves it. The two have separate keys and
     /// users. migrate refuses this option, because it uses both.
     #[arg(long, global = true, value_name = "NAME", value_parser = ["auto", "v2", "v3"], ignore_case = true)]
     pub protocol: Option<String>,
@@ -69,7 +129,7 @@ pub struct Global {
     ///
     /// With /team/app, the key /a is /team/app/a. A user whose permissions are limited to a prefix needs it to create
     /// and delete keys.
-    #[arg(long, global = true, value_name = "PATH", value_parser = filled_bytes(), value_hint = ValueHint::Other)]
+    #[arg(long, global = true, value_name = "PATH", value_parser = filled_bytes())]
     pub v3_root: Option<OsString>,
     /// Print one JSON object on each line
     ///
@@ -83,6 +143,12 @@ pub struct Global {
     /// Given twice, also print every attempt as a curl command.
     #[arg(short, long, global = true, action = ArgAction::Count)]
     pub verbose: u8,
+    /// Print the usage
+    #[arg(short, long, global = true, action = ArgAction::HelpShort)]
+    help: (),
+    /// Print the version, without contacting a server
+    #[arg(long, global = true, action = ArgAction::Version)]
+    version: (),
 }
 
 /// An empty text usually comes from an unset variable.

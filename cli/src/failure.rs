@@ -1,6 +1,7 @@
 //! The errors and exit codes of etcdc's own commands.
 
 use std::borrow::Cow;
+use std::ffi::OsStr;
 use std::fmt::Display;
 use std::io::{self, IsTerminal};
 
@@ -118,7 +119,7 @@ pub struct Reporter {
     pub origins: Origins,
 }
 
-#[derive(Serialize)]
+#[derive(Default, Serialize)]
 #[serde(rename_all = "camelCase")]
 struct ErrorObject<'a> {
     error: &'a str,
@@ -150,11 +151,7 @@ impl Reporter {
         if self.is_json {
             return json::tell(&self.object(subject, error));
         }
-        let label = match subject {
-            Some(subject) => format!("etcdc: {} {}:", self.command, escaped(subject)),
-            None => format!("etcdc: {}:", self.command),
-        };
-        tell!("{} {}", paint(Stream::Stderr, Colour::Red, &label), escaped(message(error)));
+        self.print_line(subject, &message(error));
         if error.api_code() == Some(ApiCode::NOT_FILE) {
             tell!("  It is a directory: etcdc ls lists it, etcdc rm --dir or --recursive deletes it.");
         }
@@ -171,12 +168,41 @@ impl Reporter {
         }
     }
 
+    /// Returns a key as the library takes it, or prints why it cannot.
+    pub fn key<'a>(&self, word: &'a OsStr) -> Result<&'a str> {
+        if let Some(key) = word.to_str() {
+            return Ok(key);
+        }
+        let message = "key: is not UTF-8";
+        if self.is_json {
+            json::tell(&ErrorObject {
+                error: ErrorKind::InvalidArgument.name(),
+                command: self.command,
+                key: Some(word.to_string_lossy()),
+                message: message.to_owned(),
+                exit_code: Exit::Usage as u8,
+                ..ErrorObject::default()
+            });
+        } else {
+            self.print_line(Some(word.as_encoded_bytes()), message);
+        }
+        Err(Failure::printed(Exit::Usage))
+    }
+
     /// Tells a person at a terminal why a key that ctl or etcdctl has written may seem to be missing.
     pub fn explain_two_apis(&self) {
         if !self.is_json && io::stdout().is_terminal() && io::stderr().is_terminal() {
             tell!("etcdc: note: this command sees only the tree of the keys API. To list the keys");
             tell!("  of etcdctl and the v3 API, run: etcdc ctl get --prefix --keys-only ''");
         }
+    }
+
+    fn print_line(&self, subject: Option<&[u8]>, message: &str) {
+        let label = match subject {
+            Some(subject) => format!("etcdc: {} {}:", self.command, escaped(subject)),
+            None => format!("etcdc: {}:", self.command),
+        };
+        tell!("{} {}", paint(Stream::Stderr, Colour::Red, &label), escaped(message));
     }
 
     fn object<'a>(&self, subject: Option<&'a [u8]>, error: &Error) -> ErrorObject<'a> {

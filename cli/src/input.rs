@@ -9,11 +9,11 @@ const MAX_PASSWORD_BYTES: u64 = 4096;
 
 /// Stdin without a buffer. Unlike `io::stdin`, it does not take a closed one for an empty one.
 pub fn stdin() -> io::Result<File> {
-    #[cfg(unix)]
-    let copy = std::os::fd::AsFd::as_fd(&io::stdin()).try_clone_to_owned();
-    #[cfg(windows)]
-    let copy = std::os::windows::io::AsHandle::as_handle(&io::stdin()).try_clone_to_owned();
-    copy.map(File::from)
+    crate::output::as_file(io::stdin())
+}
+
+pub fn is_regular(file: &File) -> bool {
+    file.metadata().is_ok_and(|metadata| metadata.is_file())
 }
 
 /// All of stdin. The error is a whole message.

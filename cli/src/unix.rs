@@ -1,9 +1,15 @@
-//! All unsafe code: the entry point for a C `main`, and the dispositions of signals.
+//! All unsafe code: the entry point for a C `main`, the dispositions of signals, and what passes to a child.
 
 use std::ffi::{CStr, OsStr, c_char, c_int};
 use std::mem::MaybeUninit;
+use std::os::fd::{FromRawFd, OwnedFd, RawFd};
 use std::os::unix::ffi::OsStrExt;
-use std::{ptr, slice};
+use std::os::unix::process::CommandExt;
+use std::process::Command;
+use std::{io, ptr, slice};
+
+use nix::sys::signal::SigSet;
+use nix::unistd::{getpid, getppid};
 
 /// Runs `etcdc`, and returns its exit code.
 ///
@@ -18,14 +24,43 @@ pub unsafe extern "C" fn etcd_cli_main(count: c_int, words: *const *const c_char
     let word_at = |pointer: &*const c_char| unsafe { CStr::from_ptr(*pointer) };
     let words = pointers.iter().map(|pointer| OsStr::from_bytes(word_at(pointer).to_bytes()).to_owned()).collect();
     // A launcher in Python has ignored SIGPIPE, but the exit code 141 is documented.
-    // SAFETY: no handler is installed.
-    unsafe { libc::signal(libc::SIGPIPE, libc::SIG_DFL) };
+    restore_default(libc::SIGPIPE);
     crate::run(words).into()
 }
 
 pub fn ignore(signal: c_int) {
     // SAFETY: no handler is installed.
     unsafe { libc::signal(signal, libc::SIG_IGN) };
+}
+
+pub fn restore_default(signal: c_int) {
+    // SAFETY: no handler is installed.
+    unsafe { libc::signal(signal, libc::SIG_DFL) };
+}
+
+/// Takes a descriptor that the parent has left open for this process. Nothing else here may own it.
+pub fn take_inherited(descriptor: RawFd) -> io::Result<OwnedFd> {
+    // SAFETY: for a descriptor that is not open, the call only fails.
+    if unsafe { libc::fcntl(descriptor, libc::F_SETFD, libc::FD_CLOEXEC) } != 0 {
+        return Err(io::Error::last_os_error());
+    }
+    // SAFETY: it is open, and has no other owner.
+    Ok(unsafe { OwnedFd::from_raw_fd(descriptor) })
+}
+
+/// Lets the program begin with no blocked signals. On Linux, it is also killed if this thread ends before it.
+pub fn bind_to_this_process(program: &mut Command) {
+    let parent = getpid();
+    let prepare = move || {
+        #[cfg(target_os = "linux")]
+        nix::sys::prctl::set_pdeathsig(nix::sys::signal::Signal::SIGKILL)?;
+        if getppid() != parent {
+            return Err(io::ErrorKind::BrokenPipe.into());
+        }
+        Ok(SigSet::empty().thread_set_mask()?)
+    };
+    // SAFETY: the closure only makes system calls, which are safe between fork and exec.
+    unsafe { program.pre_exec(prepare) };
 }
 
 pub fn is_ignored(signal: c_int) -> bool {

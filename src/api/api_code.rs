@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use crate::v3::refusal_code::KNOWN;
+
 /// Why etcd has refused a request. The numbers of the keys API are below 1000, and those of the v3 API above.
 ///
 /// ```
@@ -14,6 +16,15 @@ use std::fmt;
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ApiCode(i32);
+
+impl ApiCode {
+    /// etcd's words for a refusal of the v3 API, such as "etcdserver: role name not found". The client finds some refusals
+    /// by a read of its own, so an error may lack them.
+    pub fn v3_message(self) -> Option<&'static str> {
+        let known = KNOWN.iter().find(|known| known.refusal_code.is_some_and(|code| code.number() == self.0))?;
+        Some(known.text)
+    }
+}
 
 impl From<i32> for ApiCode {
     fn from(number: i32) -> ApiCode {

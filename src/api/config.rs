@@ -73,7 +73,7 @@ impl Config {
         self.set("endpoints", urls.join(","))
     }
 
-    /// Logs in as this user. The client renews the login by itself.
+    /// Logs in as this user. The client renews the login by itself. An empty name removes any login and token.
     pub fn credentials(self, username: &str, password: &str) -> Config {
         self.change(|raw| raw.apply(Setting::Credentials, |raw| raw.set_credentials(username, password)))
     }

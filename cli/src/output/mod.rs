@@ -5,7 +5,9 @@ pub mod progress;
 pub mod text;
 
 use std::fmt;
+use std::fs::File;
 use std::io::{self, BufWriter, IsTerminal, Write};
+use std::sync::LazyLock;
 
 const BUFFER_BYTES: usize = 64 << 10;
 
@@ -17,6 +19,17 @@ pub fn stdout() -> Out {
     BufWriter::with_capacity(if Stream::Stdout.is_terminal() { 0 } else { BUFFER_BYTES }, io::stdout())
 }
 
+/// One of the three standard streams as a file, which has no buffer and fails if the stream is closed.
+#[cfg(unix)]
+pub fn as_file(stream: impl std::os::fd::AsFd) -> io::Result<File> {
+    stream.as_fd().try_clone_to_owned().map(File::from)
+}
+
+#[cfg(windows)]
+pub fn as_file(stream: impl std::os::windows::io::AsHandle) -> io::Result<File> {
+    stream.as_handle().try_clone_to_owned().map(File::from)
+}
+
 #[derive(Clone, Copy)]
 pub enum Stream {
     Stdout,
@@ -26,8 +39,8 @@ pub enum Stream {
 impl Stream {
     /// Asks the system only once, so it can be called for each key.
     pub fn is_terminal(self) -> bool {
-        static STDOUT: std::sync::LazyLock<bool> = std::sync::LazyLock::new(|| io::stdout().is_terminal());
-        static STDERR: std::sync::LazyLock<bool> = std::sync::LazyLock::new(|| io::stderr().is_terminal());
+        static STDOUT: LazyLock<bool> = LazyLock::new(|| io::stdout().is_terminal());
+        static STDERR: LazyLock<bool> = LazyLock::new(|| io::stderr().is_terminal());
         match self {
             Stream::Stdout => *STDOUT,
             Stream::Stderr => *STDERR,

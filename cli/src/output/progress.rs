@@ -60,6 +60,18 @@ pub fn draw() {
     }
 }
 
+/// Shows the seconds that pass while `work` runs.
+pub fn timed<T>(action: impl Into<String>, work: impl FnOnce() -> T) -> T {
+    begin(action, Unit::Time, 0);
+    draw();
+    if let Some(bar) = &*lock() {
+        bar.enable_steady_tick(Duration::from_secs(1));
+    }
+    let result = work();
+    end();
+    result
+}
+
 /// Erases the line while `print` writes whole lines to the same terminal. It must not call this module, or `tell`.
 pub fn suspend<T>(print: impl FnOnce() -> T) -> T {
     match &*lock() {

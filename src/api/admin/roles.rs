@@ -153,6 +153,19 @@ pub enum KeyRange<'a> {
 }
 
 impl<'a> KeyRange<'a> {
+    /// The end of the range, in the form of [`RangePermission::range_end`].
+    ///
+    /// # Errors
+    ///
+    /// The key is too large to be copied.
+    pub fn range_end(self) -> crate::api::Result<Vec<u8>> {
+        let end = match self.bounds() {
+            (key, RangeEnd::Prefix) => range::prefix_end(key),
+            (_, RangeEnd::Key(end)) => memory::copy_bytes(end, "a key"),
+        };
+        end.map_err(crate::api::Error)
+    }
+
     fn bounds(self) -> (&'a [u8], RangeEnd<'a>) {
         match self {
             KeyRange::Key(key) => (key, RangeEnd::Key(b"")),
