@@ -268,6 +268,10 @@ impl Client {
 }
 
 pub(super) fn convert<T: Output>(value: Value, finished: Finished<'_>) -> Result<T> {
+    // A response of v2 that is not parsed yet may be a refusal, and its error has its own outcome.
+    if matches!(value, Value::Unparsed(_)) {
+        return T::from_value(value, finished.owner);
+    }
     T::from_value(value, finished.owner).map_err(|error| finished.after_success(error))
 }
 

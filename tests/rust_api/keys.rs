@@ -3,7 +3,7 @@
 use std::time::{Duration, SystemTime};
 
 use etcd_client::keys::{Action, DeleteOptions, GetOptions, SetOptions};
-use etcd_client::{ApiCode, ErrorKind};
+use etcd_client::{ApiCode, ErrorKind, Outcome};
 use etcd_test_support::EtcdServer;
 
 use crate::{block_on, client_of};
@@ -34,6 +34,7 @@ fn a_condition_that_was_refused_does_not_become_a_plain_write() {
     assert_eq!(error.kind(), ErrorKind::InvalidArgument);
     let error = keys.delete_with("/key", &DeleteOptions::new().prev_value("other")).wait().unwrap_err();
     assert_eq!(error.api_code(), Some(ApiCode::COMPARE_FAILED));
+    assert_eq!(error.outcome(), Outcome::NotApplied);
     let deleted = keys.delete_with("/key", &DeleteOptions::new().prev_value("old")).wait().unwrap();
     assert_eq!(deleted.action(), Action::CompareAndDelete);
 }
