@@ -6,7 +6,7 @@ use clap::{Arg, Command, ValueEnum};
 use clap_complete::Shell;
 
 use crate::failure::{Exit, Result};
-use crate::output::Out;
+use crate::output::{Out, write_completion};
 use crate::{arguments, ctl};
 
 /// mandoc's limit for a line of text.
@@ -28,14 +28,6 @@ pub fn run(file: File, out: &mut Out) -> Result {
         File::ManualOptions => write_manual(out)?,
     }
     Ok(Exit::Done)
-}
-
-pub fn write_completion(out: &mut Out, shell: Shell, mut command: Command) -> io::Result<()> {
-    // clap_complete panics if a write fails, so it writes to memory.
-    let mut script = Vec::new();
-    let name = command.get_name().to_owned();
-    clap_complete::generate(shell, &mut command, name, &mut script);
-    out.write_all(&script)
 }
 
 /// The global options are copied into each command, because those of ctl are others.

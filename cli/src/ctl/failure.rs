@@ -149,10 +149,8 @@ pub fn etcd_words(error: &Error) -> Option<&str> {
         ErrorKind::DeadlineExceeded => Some("context deadline exceeded"),
         ErrorKind::Canceled => Some("context canceled"),
         _ => {
-            let said = error.api_message().into_iter().chain(error.api_cause());
-            said.into_iter()
-                .find(|text| text.starts_with("etcdserver: "))
-                .or(error.api_code().and_then(ApiCode::v3_message))
+            let mut said = error.api_message().into_iter().chain(error.api_cause());
+            said.find(|text| text.starts_with("etcdserver: ")).or(error.api_code().and_then(ApiCode::v3_message))
         }
     }
 }

@@ -1,6 +1,6 @@
 //! `etcdc ctl`: the commands of etcdctl, with its flags, output and exit codes, and `export`, `import` and `history`.
 //!
-//! Start reading at `line/commands.rs`, which defines the commands, and then at `run` here.
+//! Start reading at `line/commands/mod.rs`, which defines the commands, and then at `run` here.
 
 mod auth;
 mod client;
@@ -19,7 +19,6 @@ use std::sync::{Mutex, OnceLock};
 use clap::ValueEnum;
 use clap_complete::Shell;
 
-pub use self::cluster::alarm_name;
 use self::compat::Compat;
 use self::failure::{Code, Failure, Result};
 use self::line::commands::{Command, Member};
@@ -28,8 +27,7 @@ use self::line::flags::Flags;
 use self::line::{Parsed, not_offered};
 use self::output::{Format, Header, Style};
 use crate::advice::Origins;
-use crate::commands::generate::write_completion;
-use crate::output::{Out, progress};
+use crate::output::{Out, progress, write_completion};
 
 /// The name by which the program was called.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -19,6 +19,14 @@ pub fn stdout() -> Out {
     BufWriter::with_capacity(if Stream::Stdout.is_terminal() { 0 } else { BUFFER_BYTES }, io::stdout())
 }
 
+pub fn write_completion(out: &mut Out, shell: clap_complete::Shell, mut command: clap::Command) -> io::Result<()> {
+    // clap_complete panics if a write fails, so it writes to memory.
+    let mut script = Vec::new();
+    let name = command.get_name().to_owned();
+    clap_complete::generate(shell, &mut command, name, &mut script);
+    out.write_all(&script)
+}
+
 /// One of the three standard streams as a file, which has no buffer and fails if the stream is closed.
 #[cfg(unix)]
 pub fn as_file(stream: impl std::os::fd::AsFd) -> io::Result<File> {

@@ -1,8 +1,10 @@
-//! Keys, values and sizes as text that is safe for a terminal.
+//! Keys, values, alarms and sizes as text that is safe for a terminal.
 
 use std::borrow::Cow;
 use std::env;
 use std::io::{self, Write};
+
+use etcd_client::admin::AlarmKind;
 
 use super::Stream;
 
@@ -66,6 +68,14 @@ fn write_line(out: &mut impl Write, bytes: &[u8], escapes_invalid: fn(u8) -> boo
         }
     }
     Ok(())
+}
+
+pub fn alarm_name(kind: AlarmKind) -> &'static str {
+    match kind {
+        AlarmKind::NoSpace => "NOSPACE",
+        AlarmKind::Corrupt => "CORRUPT",
+        _ => "UNKNOWN",
+    }
 }
 
 /// A size in decimal units, as etcdctl prints it: "25 kB", "2.1 GB".

@@ -8,8 +8,7 @@ use textwrap::{Options, WordSplitter};
 
 use super::probe::Probe;
 use super::survey::Survey;
-use crate::ctl::alarm_name;
-use crate::output::text::{Colour, escaped, paint, size};
+use crate::output::text::{Colour, alarm_name, escaped, paint, size};
 use crate::output::{Out, Stream};
 
 /// The members are not asked at the same instant, so a busy cluster always shows some lag.

@@ -63,7 +63,11 @@ impl Survey {
         let start = Instant::now();
         let listed = client.members().list().context(&limit_of(timeout.map(|timeout| timeout / 2))).wait();
         // The advertised URLs may be out of reach, so they get a part of the timeout, and more on a link that is slow.
-        let protocol_limit = limit_of(timeout.map(|timeout| timeout / 4 + start.elapsed() * 2));
+        let listing_time = if listed.is_ok() { start.elapsed() } else { Duration::ZERO };
+        let protocol_limit = match timeout {
+            Some(timeout) => limit.child_with_timeout(timeout / 4 + listing_time * 2),
+            None => limit.child(),
+        };
         let mut survey = Survey {
             list_error: listed.as_ref().err().cloned(),
             probes: match listed {

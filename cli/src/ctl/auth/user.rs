@@ -14,7 +14,7 @@ use crate::input;
 use crate::output::{Out, tell};
 
 pub fn run(ctl: &Ctl, command: User, out: &mut Out) -> Result {
-    // It comes last in each command, because it may ask for the password of the login.
+    // The client is made only when it is needed, because that may ask for the password of the login.
     let users = || ctl.client().map(|client| client.users());
     match &command {
         User::Add { no_password: true, new_user_password: Some(_), .. } => {

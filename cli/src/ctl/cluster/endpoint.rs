@@ -6,7 +6,6 @@ use std::time::Instant;
 use etcd_client::admin::{KvHash, MemberStatus};
 use etcd_client::{ApiCode, Client};
 
-use super::alarm_name;
 use crate::ctl::Ctl;
 use crate::ctl::client::reach_quorum;
 use crate::ctl::failure::{Code, Failure, Result, error_text};
@@ -14,7 +13,7 @@ use crate::ctl::line::commands::{Endpoint, Scope};
 use crate::ctl::output::fields::Fields;
 use crate::ctl::output::message::{Message, NO_TAG, write_json_line};
 use crate::ctl::output::{Format, Header, table, time_since};
-use crate::output::text::{escaped, size};
+use crate::output::text::{alarm_name, escaped, size};
 use crate::output::{Out, progress, tell};
 
 /// The columns of `endpoint status`, and whether etcdctl 3.4 and 3.5 have each.

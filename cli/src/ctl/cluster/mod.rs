@@ -6,7 +6,7 @@ pub mod member;
 
 use std::io::Write;
 
-use etcd_client::admin::{self, AlarmKind};
+use etcd_client::admin;
 
 use super::Ctl;
 use super::failure::{Failure, Result};
@@ -14,14 +14,7 @@ use super::line::commands::{Alarm, Downgrade};
 use super::output::Format;
 use super::output::message::{Message, Value};
 use crate::output::Out;
-
-pub fn alarm_name(kind: AlarmKind) -> &'static str {
-    match kind {
-        AlarmKind::NoSpace => "NOSPACE",
-        AlarmKind::Corrupt => "CORRUPT",
-        _ => "UNKNOWN",
-    }
-}
+use crate::output::text::alarm_name;
 
 pub fn alarms(ctl: &Ctl, command: Alarm, out: &mut Out) -> Result {
     let maintenance = ctl.client()?.maintenance();

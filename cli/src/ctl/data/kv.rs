@@ -173,7 +173,8 @@ pub fn del(ctl: &Ctl, del: &Del, out: &mut Out) -> Result {
     // "del a b" is easily meant as two keys.
     if del.keys.range_end.is_some() && !del.range && Stream::Stderr.is_terminal() {
         tell!(
-            "Warning: in 2 seconds this deletes ALL keys from the first to the second. Ctrl-C cancels; --range skips the pause."
+            "Warning: in 2 seconds this deletes ALL keys from the first to the second. Ctrl-C cancels; \
+             --range skips the pause."
         );
         thread::sleep(Duration::from_secs(2));
     }

@@ -30,15 +30,19 @@ pub fn write_lines(out: &mut Out, style: Style, prefix: &str, kv: &KeyValue) -> 
         fields.quoted(format_args!("{prefix}Value"), kv.value())?;
         return fields.lease(format_args!("{prefix}Lease"), kv.lease().unwrap_or(0));
     }
-    for bytes in [kv.key(), kv.value()].into_iter().skip(style.is_value_only.into()) {
-        if style.is_hex {
-            out.write_all(&hexadecimal(bytes))?
-        } else {
-            out.write_all(bytes)?
-        }
-        out.write_all(b"\n")?;
+    if !style.is_value_only {
+        write_line(out, style, kv.key())?;
     }
-    Ok(())
+    write_line(out, style, kv.value())
+}
+
+fn write_line(out: &mut Out, style: Style, bytes: &[u8]) -> io::Result<()> {
+    if style.is_hex {
+        out.write_all(&hexadecimal(bytes))?;
+    } else {
+        out.write_all(bytes)?;
+    }
+    out.write_all(b"\n")
 }
 
 /// Prints the response of a get one key at a time, so that it can be of any size.
@@ -111,7 +115,10 @@ pub fn write_put(out: &mut Out, style: Style, header: Header, response: &PutResp
         Format::Fields => style.fields(out).header(header)?,
         Format::Simple | Format::Table => writeln!(out, "OK")?,
     }
-    response.prev_kv.iter().try_for_each(|kv| write_lines(out, style, "Prev", kv))
+    if let Some(previous) = &response.prev_kv {
+        write_lines(out, style, "Prev", previous)?;
+    }
+    Ok(())
 }
 
 pub fn write_del(out: &mut Out, style: Style, header: Header, response: &DeleteResponse) -> io::Result<()> {

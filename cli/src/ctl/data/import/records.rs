@@ -13,11 +13,12 @@ use serde_json::error::Category;
 
 use crate::ctl::failure::{Code, Failure, Result};
 use crate::ctl::output::quoting::quoted;
-use crate::input::MAX_VALUE_BYTES;
 
 const KEY_FIELDS: [&str; 8] =
     ["key", "keyBase64", "value", "valueBase64", "lease", "create_revision", "mod_revision", "version"];
 const RESPONSE_FIELDS: [&str; 4] = ["header", "kvs", "more", "count"];
+/// The most input for one key. The unit test has less, because 256 MiB take a minute without optimisation.
+const MAX_RECORD_BYTES: u64 = if cfg!(test) { 1000 } else { crate::input::MAX_VALUE_BYTES };
 const MAX_SHOWN_NAME_CHARS: usize = 40;
 
 pub struct Record {
@@ -50,7 +51,7 @@ pub fn unreadable(name: &str, error: &io::Error) -> Failure {
 /// The input is JSON in UTF-8, or in UTF-16 with a byte order mark, as PowerShell writes it.
 pub fn read(input: impl Read, name: &str, take: &mut dyn FnMut(Record) -> Result) -> Result<Omissions> {
     let decoded = DecodeReaderBytesBuilder::new().utf8_passthru(true).strip_bom(true).build(input);
-    let position = Position { line: Cell::new(1), offset: Cell::new(0), limit: Cell::new(MAX_VALUE_BYTES) };
+    let position = Position { line: Cell::new(1), offset: Cell::new(0), limit: Cell::new(MAX_RECORD_BYTES) };
     let mut json =
         serde_json::Deserializer::from_reader(Counting { input: BufReader::new(decoded), position: &position });
     let mut reader =
@@ -149,7 +150,7 @@ impl Reader<'_> {
         self.has_keys = true;
         self.has_values |= value.is_some();
         let offset = self.position.offset.get();
-        self.position.limit.set(offset + MAX_VALUE_BYTES);
+        self.position.limit.set(offset + MAX_RECORD_BYTES);
         let value = value.unwrap_or_default();
         (self.take)(Record { key, value, has_lease: fields.has_lease, input_has_values: self.has_values, line, offset })
     }
@@ -295,5 +296,23 @@ fn next_string<'de, A: MapAccess<'de>>(object: &mut A) -> std::result::Result<Op
     match object.next_value()? {
         Value::String(text) => Ok(Some(text)),
         _ => Err(de::Error::custom("expected a string; put it in straight double quotes")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::{self, Read};
+
+    #[test]
+    fn the_limit_is_for_each_key_and_ends_an_endless_one() {
+        let beginning = "{\"key\":\"k\",\"value\":\"v\"}\n".repeat(100) + "{\"key\":\"k\",\"value\":\"";
+        let mut count = 0;
+        let result = super::read(beginning.as_bytes().chain(io::repeat(b'x')), "stdin", &mut |_| {
+            count += 1;
+            Ok(())
+        });
+        let failure = format!("{:?}", result.err().unwrap());
+        assert!(failure.contains("line 101 of stdin: the key and its value take more than"), "{failure}");
+        assert_eq!(count, 100);
     }
 }
