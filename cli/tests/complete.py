@@ -19,7 +19,7 @@ SETUP = {
         bind -x '"\C-t": show'
     """,
     "zsh": r"""
-        mkdir -p ~/functions && cp "$COMPLETION" ~/functions/_etcdc
+        mkdir -p ~/functions && cp "$COMPLETION" ~/functions/_"$(sed -n '1s/^#compdef //p' "$COMPLETION")"
         # compinit reads every file in fpath, so keep only the directories that are needed.
         fpath=(~/functions ${^fpath}/(compinit|_arguments|_files|_redirect)(N:h))
         autoload -U compinit && compinit -u -D

@@ -112,7 +112,7 @@ kill $watch
 out=$(xargs <"$SCRATCH/watched"); expect_out "PUT w first PUT w second"
 
 # Progress is shown only on a terminal.
-on_terminal() { out=$(python3 -c 'import pty, sys; pty.spawn(sys.argv[1:])' "$ETCDC" ctl "$@" </dev/null); }
+on_terminal() { out=$(TERM=xterm python3 -c 'import pty, sys; pty.spawn(sys.argv[1:])' "$ETCDC" ctl "$@" </dev/null); }
 on_terminal snapshot save "$SCRATCH/backup"; expect_out_has "(100 %)"
 on_terminal defrag; expect_out_has "(1 of 1)"
 etcdc ctl snapshot save "$SCRATCH/backup"; expect_code 0; expect_err ""

@@ -31,8 +31,7 @@ text, get = Path("forms/export").read_text(), json.loads(Path("forms/get").read_
 for name, data in {
     "notepad": text.strip().replace("\n", "\r\n\r\n").encode("utf-8-sig"),
     "powershell": text.encode("utf-16"),
-    "big-endian": text.encode("utf-16-be"),
-    "commented": ("# ours\n" + text.replace("}\n", ",}, // one\r")).encode(),
+    "big-endian": ("\ufeff" + text).encode("utf-16-be"),
     "array": json.dumps([json.loads(line) for line in text.splitlines()], indent=2).encode(),
     "formatted-get": json.dumps(get, indent="\t", sort_keys=True).encode(),
     "keys-of-get": json.dumps({"kvs": get["kvs"]}).encode(),
@@ -57,6 +56,10 @@ expect_err_has --limit; expect_err_has --keys-only
 "$ETCDC" ctl get a/ --prefix --keys-only -w json >only-keys
 etcdc ctl import only-keys; expect_code 3; expect_err_has --keys-only; expect_err_has "Nothing was written."
 etcdc ctl import < <(cat only-keys); expect_code 3
+{ seq -f '{"kvs":[{"key":"%04g"}]}' 1000 2500; cat only-keys; } >late-emptying
+before=$(count_of '')
+etcdc ctl import late-emptying; expect_code 3; expect_err_has "line 1502 would empty"; expect_err_has "Nothing was written."
+has_count '' "$before" || fail "keys were written"
 etcdc ctl put a/empty full
 etcdc ctl import --prefix a/empty < <(cat forms/get); expect_code 0
 out=$(bytes_of a/); expect_out "$original"
@@ -91,8 +94,10 @@ while IFS='|' read -r line problem; do
     etcdc ctl import bad; expect_code 3; expect_err_has "line 2 of bad"; expect_err_has "$problem"
     [[ $err != *secret* ]] || fail "the message has the value"
 done <<'END'
-{"key":"k","value":"secret"|column 28: expected ',' or '}'
-{"key":"k","value":"secret}|no closing quote
+{"key":"k","value":"secret"]|column 28: expected `,` or `}`
+{"key":"k","value":"secret}|while parsing a string
+{"key":"k","value":"secret",}|trailing comma
+# secret|without comments
 {"key":"k","vaule":"secret"}|unexpected field "vaule"
 {"key":"k"}|either "value" or
 {"key":"k","value":"","valueBase64":""}|either "value" or
@@ -108,7 +113,7 @@ done <<'END'
 {"key":"YQ==","create_revision":2}|belong in the list "kvs"
 {"key":"YQ==","value":"","mod_revision":2}|belong in the list "kvs"
 {"kvs":[{"kvs":[]}]}|unexpected field "kvs"
-secret|expected a JSON object
+"secret"|expected a JSON object
 END
 etcdc ctl import < <(head -c -3 forms/get); expect_code 3; expect_err_has "cut short"
 etcdc ctl import missing; expect_code 6

@@ -49,6 +49,9 @@ without_terminal ctl user add root <<<$'one\ntwo'; expect_code 128; expect_err_h
 without_terminal ctl user add root <<<$'a b\r\na b\r'; expect_code 0
 etcdc ctl user add certified --interactive=false </dev/null; expect_code 128; expect_err_has "stdin has no password"
 etcdc ctl user add certified --interactive=false <<<''; expect_code 0; expect_err_has "needs a certificate"
+# Files that were saved on Windows.
+etcdc ctl user add wide --interactive=false < <(printf 's\0e\0c\0\r\0\n\0'); expect_code 128; expect_err_has UTF-8
+etcdc ctl user add marked --interactive=false <<<$'\ufeffsecret\r'; expect_code 0
 etcdc ctl user add unset:; expect_code 0
 etcdc ctl auth enable; expect_code 0
 
@@ -71,6 +74,8 @@ ran="etcdc ctl, without a terminal"
 out=$(setsid -w "$ETCDC" ctl --user root lock job cat <<<$'a b\nrest'); expect_out rest
 out=$(setsid -w "$ETCDC" ctl --user root txn <<<$'a b\n\nget k\n\n' | xargs); expect_out "SUCCESS k v"
 err=$(setsid -w "$ETCDC" ctl --user root get k 2>&1 </dev/null) || true; expect_err_has "stdin has no password"
+
+token_of marked secret >/dev/null || fail "the byte order mark is part of the password"
 
 # Nobody logs in with an empty password, and such a user can get a real one.
 for user in certified unset; do

@@ -11,14 +11,14 @@ BYTES_PER_SECOND = 400_000
 ETCD = urlsplit(os.environ["ETCD_ENDPOINTS"].split(",")[0])
 RATE = r", [\d. kMB]+/s, \d+ \w+ left"
 SCREENS = {
-    "export a/": rf"Exporting: \d+ of 300 keys{RATE}.*\r +\rExported 300 keys at revision",
+    "export a/": rf"Exporting: \d+ of 300 keys{RATE}.*\r\x1b\[2KExported 300 keys at revision",
     "import keys --dest-prefix b/": rf"Importing: \d+ of 300 keys{RATE}",
     "get a/ --prefix --stream": rf"Reading: \d+ of 300 keys{RATE}",
     "history k": rf"Reading: \d of 3 versions{RATE}",
     "snapshot save backup": rf"Saving: [\d.]+ [kM]B of [\d.]+ [kM]B \(\d\d? %\){RATE}",
     "endpoint hashkv": r"Hashing .*: 0 s",
     "compaction 1 --physical": r"Compacting: 0 s",
-    f"make-mirror {ETCD.netloc} --prefix a/ --dest-prefix c/": rf"Copying: \d+ of 300 keys{RATE}.*\rCopied 300 keys",
+    f"make-mirror {ETCD.netloc} --prefix a/ --dest-prefix c/": rf"Copying: \d+ of 300 keys{RATE}.*\r\x1b\[2KCopied 300 keys",
 }
 
 

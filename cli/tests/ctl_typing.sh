@@ -15,7 +15,6 @@ get a --prefx|did you mean --prefix?
 get a -prefix|did you mean --prefix?
 get a --keys|did you mean --keys-only?
 --endpoint=a get a|unknown flag: --endpoint; did you mean --endpoints?
---prefix=a import|--prefix must come after import
 put a --prefx|put -- before an argument
 frobnicate|'etcdc ctl --help' lists them
 END

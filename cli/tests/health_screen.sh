@@ -34,6 +34,9 @@ etcdc --protocol v3 set /k v; expect_code 0
 etcdc get /k; expect_code "$(by_api 1 0)"
 etcdc --protocol v3 set /codes $'\u009b\u202e \x9b \u00db'
 on_terminal --protocol v3 ls /codes --long; expect_out_has '\xc2\x9b\xe2\x80\xae \x9b Û'
+etcdc --protocol v3 mk $'/\e\u009b\u202e'; expect_code 0
+on_terminal --protocol v3 get $'/\e\u009b\u202e'; expect_code 7; expect_out_has '/\x1b\xc2\x9b\xe2\x80\xae: it is a directory'
+on_terminal --protocol v3 watch /codes --after 1 --count 1 --json; expect_out_has '\u009b\u202e'
 wait_until shows "The cluster is healthy: reads and writes work."
 expect_code 0; expect_line "m0 +healthy +leader +$figures +[0-9]+ +$size.*"
 
