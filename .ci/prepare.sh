@@ -15,7 +15,7 @@ scripts/require-cargo
 command -v go >/dev/null || make --no-print-directory tools FOR=test
 
 # Only CI pins Rust, so that a new release of clippy cannot fail an unchanged commit.
-rust=1.95.0
+rust=1.100.1
 if [[ $(rustc --version) != "rustc $rust "* ]] || ! cargo clippy --version >/dev/null || ! cargo fmt --version >/dev/null; then
     rustup toolchain install "$rust" --no-self-update --profile minimal --component clippy,rustfmt
     export RUSTUP_TOOLCHAIN=$rust
