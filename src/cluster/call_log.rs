@@ -20,7 +20,7 @@ use crate::rt::clock;
 pub struct CallLog {
     effect: Effect,
     /// Nearly always holds one entry.
-    visits: SmallVec<[Visit; 1]>,
+    visits: SmallVec<Visit, 1>,
     outcome: Outcome,
     /// Counted apart from `visits`, which `take_errors` empties.
     endpoints_tried: u32,
@@ -46,7 +46,7 @@ struct Visit {
     endpoint: Arc<Endpoint>,
     started: Instant,
     /// The attempts that are running.
-    running: SmallVec<[Arc<Progress>; 1]>,
+    running: SmallVec<Arc<Progress>, 1>,
     was_resent: bool,
     /// The progress of the newest attempt, even if that has ended.
     newest: Arc<Progress>,
@@ -108,7 +108,7 @@ impl CallLog {
         self.visits.push(Visit {
             endpoint: endpoint.clone(),
             started: clock::now(),
-            running: SmallVec::from_buf([progress.clone()]),
+            running: SmallVec::inline([progress.clone()]),
             was_resent: false,
             newest: progress.clone(),
             addresses_tried: 1,

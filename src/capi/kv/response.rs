@@ -40,7 +40,7 @@ pub struct PartView {
     count: i64,
     more: bool,
     succeeded: bool,
-    entries: SmallVec<[Object<EntryView>; 1]>,
+    entries: SmallVec<Object<EntryView>, 1>,
     parts: Vec<Object<Arc<PartView>>>,
     packed: OnceBox<Packed>,
 }
@@ -66,7 +66,7 @@ impl PartView {
     fn with_parts(response: &KvResponse, part: &Part, parts: Vec<Object<Arc<PartView>>>) -> Result<Arc<PartView>> {
         let (buffer, responder) = (response.buffer.clone(), response.responder);
         let entries = if let [only] = part.entries.as_slice() {
-            SmallVec::from_buf([key_value::view(&buffer, *only)])
+            SmallVec::inline([key_value::view(&buffer, *only)])
         } else {
             let mut entries = memory::vec_with_capacity(part.entries.len(), WHAT)?;
             entries.extend(part.entries.iter().map(|entry| key_value::view(&buffer, *entry)));
@@ -101,7 +101,7 @@ impl PartView {
         }
     }
 
-    fn from_mirror(storage: Storage, entries: SmallVec<[Object<EntryView>; 1]>, revision: i64) -> Arc<PartView> {
+    fn from_mirror(storage: Storage, entries: SmallVec<Object<EntryView>, 1>, revision: i64) -> Arc<PartView> {
         let (count, (parts, packed, responder)) = (entries.len() as i64, Default::default());
         Arc::new(PartView { storage, responder, revision, count, more: false, succeeded: true, entries, parts, packed })
     }
@@ -128,7 +128,7 @@ pub(crate) unsafe fn put_one(output: *mut *mut etcd_kv_response, found: Option<K
         return;
     }
     let (entries, buffer) = match found {
-        Some(KeyValue { buffer, entry }) => (SmallVec::from_buf([key_value::view(&buffer, entry)]), buffer),
+        Some(KeyValue { buffer, entry }) => (SmallVec::inline([key_value::view(&buffer, entry)]), buffer),
         None => Default::default(),
     };
     out::put(output, handle::give(PartView::from_mirror(Storage::Buffer(buffer), entries, revision)));

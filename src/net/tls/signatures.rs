@@ -22,6 +22,7 @@ pub(super) const USABLE_KEYS: &str = "RSA of 2048 to 8192 bits, ECDSA on P-256, 
 
 /// The cryptography provider for all connections.
 pub(super) fn provider() -> Arc<CryptoProvider> {
+    #[expect(deprecated, reason = "ring has no post-quantum key exchange: docs/contributing/dependencies.md")]
     let ring = rustls::crypto::ring::default_provider();
     Arc::new(CryptoProvider { signature_verification_algorithms: ALGORITHMS, ..ring })
 }
@@ -163,6 +164,7 @@ mod tests {
 
     #[test]
     fn nothing_that_rustls_takes_with_ring_is_left_out() {
+        #[expect(deprecated, reason = "it is the provider that the library uses")]
         let theirs = rustls::crypto::ring::default_provider().signature_verification_algorithms;
         let pairs = |algorithms: &[Algorithm]| -> Vec<_> {
             algorithms.iter().map(|algorithm| (algorithm.public_key_alg_id(), algorithm.signature_alg_id())).collect()

@@ -96,7 +96,7 @@ fn read_new_password(name: &str, prompting: &Prompting) -> Result<String> {
 /// `--no-password`, a random one can be changed later.
 fn unknown_password() -> Result<String> {
     let mut bytes = [0; 32];
-    getrandom::getrandom(&mut bytes).map_err(|error| {
+    getrandom::fill(&mut bytes).map_err(|error| {
         Failure::new(Code::IO, format_args!("cannot make a random password: {error}; use --no-password"))
     })?;
     Ok(hex::encode(bytes))

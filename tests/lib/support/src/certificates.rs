@@ -170,7 +170,7 @@ impl Identity {
         clients: Option<&Authority>,
         versions: &[&'static SupportedProtocolVersion],
     ) -> ServerConfig {
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = crypto_provider();
         let builder = ServerConfig::builder_with_provider(provider.clone());
         let builder = builder.with_protocol_versions(versions).expect("versions");
         let builder = match clients {
@@ -194,7 +194,7 @@ impl Identity {
 
 /// For a client that meets no TLS.
 pub(crate) fn without_certificates() -> ClientConfig {
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = crypto_provider();
     let builder = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
     builder.expect("versions").with_root_certificates(RootCertStore::empty()).with_no_client_auth()
 }
@@ -288,9 +288,14 @@ impl TlsFiles {
     /// refuses a client that has one.
     pub fn client_config(&self) -> ClientConfig {
         let nameless = self.authority.client("");
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = crypto_provider();
         let builder = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
         let builder = builder.expect("versions").with_root_certificates(roots(self.authority.pem()));
         builder.with_client_auth_cert(nameless.chain(), nameless.private_key()).expect("a client's certificate")
     }
+}
+
+#[expect(deprecated, reason = "it is the provider that the library uses")]
+fn crypto_provider() -> Arc<rustls::crypto::CryptoProvider> {
+    Arc::new(rustls::crypto::ring::default_provider())
 }
