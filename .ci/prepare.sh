@@ -12,6 +12,7 @@ done <packaging/releases
 # rustup's cargo, before a distribution's older one.
 export PATH="$HOME/.cargo/bin:$PATH:/usr/local/go/bin"
 scripts/require-cargo
+scripts/require-python
 command -v go >/dev/null || make --no-print-directory tools FOR=test
 
 # Only CI pins Rust, so that a new release of clippy cannot fail an unchanged commit.

@@ -1,6 +1,4 @@
 """The clients of benches/drivers/breadth: how each is built and started, and which rows it takes part in."""
-from __future__ import annotations
-
 import hashlib
 import os
 import re
@@ -16,6 +14,7 @@ SOURCES = building.SOURCES
 BINDINGS = building.REPOSITORY / "bindings"
 WORK = building.PROGRAMS / "breadth"
 
+# etcd-client-py has no build for Python 3.15, which is why .python-version says 3.14.
 # python-etcd3 does not run with the protobuf that aetcd needs.
 PEERS = ["etcd-client-py==0.5.1", "aetcd==1.0.0", "python-etcd==0.4.5"]
 OLD_PEERS = ["etcd3==0.12.0", "protobuf==3.20.3"]

@@ -1,6 +1,4 @@
 """The rows of benches/drivers/breadth: a feature and an input each."""
-from __future__ import annotations
-
 import random
 from typing import NamedTuple
 

@@ -1,6 +1,4 @@
 """The subjects `everyday` and `growth` of benches/drivers/keys. benches/README.md describes their workloads."""
-from __future__ import annotations
-
 import random
 import statistics
 import time

@@ -2,22 +2,17 @@
 
 It shows that the benchmark works. Its figures mean nothing, so they never reach the page, and no speed makes it fail.
 """
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterator
-from typing import TypeVar
 
 IS_ON = bool(os.environ.get("TINY"))
 SECONDS = 0.02  # of one measurement
 # The last turn lasts for 41 s. A program that ends no call in that time is broken.
 MAX_TURNS = 12
 
-Value = TypeVar("Value")
 
-
-def choose(usual: Value, least: Value) -> Value:
+def choose[Value](usual: Value, least: Value) -> Value:
     return least if IS_ON else usual
 
 

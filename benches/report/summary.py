@@ -3,8 +3,6 @@
 
 With --check, it writes nothing, and fails if the page is outdated.
 """
-from __future__ import annotations
-
 import re
 import sys
 from pathlib import Path

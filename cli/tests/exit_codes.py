@@ -1,7 +1,5 @@
 """exit_codes.py PAGE V2_URL V3_URL: provokes each code in the manual page's table. A code without a case fails, as does the reverse."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Endpoints on loopback ports that fail in a chosen way. Each function returns a URL, which lasts until the program ends."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import socket

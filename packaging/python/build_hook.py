@@ -3,8 +3,6 @@
 packaging/python/wheel passes their tree in ETCD_CLIENT_WHEEL_TREE and its tag in ETCD_CLIENT_WHEEL_PLATFORM.
 Otherwise packaging/tree makes a tree for this machine.
 """
-from __future__ import annotations
-
 import os
 import subprocess
 import sys
@@ -14,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from hatchling.builders.hooks.plugin.interface import BuildHookInterface
+from hatchling.builders.wheel import WheelBuilderConfig
 
 ETCDC_DATA = (
     "share/man/man1/etcdc.1",
@@ -40,7 +39,7 @@ def library_for(platform: str) -> str:
     return "lib/libetcd_client.0.dylib" if platform.startswith("macosx") else "lib/libetcd_client.so.0"
 
 
-class BundleLibrary(BuildHookInterface):  # type: ignore[type-arg]  # not generic in Hatchling 1.12
+class BundleLibrary(BuildHookInterface[WheelBuilderConfig]):
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
         # An editable install imports from the source folder, so it would not find a library in site-packages.
         if version == "editable":

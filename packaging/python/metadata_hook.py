@@ -1,7 +1,5 @@
 """Hatchling's metadata hook: the description of the wheel and the sdist is the README, without its links into the repository."""
 
-from __future__ import annotations
-
 import runpy
 from pathlib import Path
 from typing import Any

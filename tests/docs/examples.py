@@ -1,7 +1,5 @@
 """The programs of docs/examples: each exists in every language, is shown by a page, and prints its output.txt on a real etcd."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Iterator
 from pathlib import Path

@@ -6,8 +6,6 @@
 ca, cert and key are files, and the other names are settings.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import random

@@ -3,8 +3,6 @@
 Each class has the operations of one API. An operation returns the length of the values that it has read, or None.
 """
 
-from __future__ import annotations
-
 import asyncio
 import functools
 import sys

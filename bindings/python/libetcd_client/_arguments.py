@@ -2,8 +2,6 @@
 
 ctypes cuts off of a number what does not fit, without a word: 2**64 becomes 0. Whatever goes to C as a number is checked here.
 """
-from __future__ import annotations
-
 import math
 import numbers
 import operator

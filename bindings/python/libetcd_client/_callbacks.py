@@ -5,8 +5,6 @@ callback is a built-in, which runs no Python code, or else it is never called on
 application's code runs afterwards, where it may raise, block and call the library.
 """
 
-from __future__ import annotations
-
 import itertools
 import weakref
 from collections.abc import Callable

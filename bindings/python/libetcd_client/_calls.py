@@ -1,10 +1,8 @@
 """Each operation is written once, as a function that returns a Call. `blocking` and `awaitable` make its two methods."""
 
-from __future__ import annotations
-
 import functools
 from os import getpid
-from typing import TYPE_CHECKING, Any, Callable, Coroutine, Optional, TypeVar
+from typing import Any, Callable, Concatenate, Coroutine, Optional, ParamSpec, TypeVar
 
 from . import _hooked
 from ._arguments import Seconds
@@ -16,11 +14,7 @@ from ._request import Request
 from .context import Context, limit_of
 from .errors import Forked
 
-if TYPE_CHECKING:
-    from typing_extensions import Concatenate, ParamSpec
-
-    P = ParamSpec("P")
-
+P = ParamSpec("P")
 T = TypeVar("T")
 S = TypeVar("S", bound="ClientPart")
 One = TypeVar("One", bound="Owned")

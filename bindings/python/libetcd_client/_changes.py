@@ -1,17 +1,12 @@
 """The loops over a watcher of either API."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
-from typing import TypeVar
 
 from . import _scheduler
 from ._handle import Function, Handle, allocated
 from ._library import quick_lib
 from .context import Context
 from .errors import Closed, DeadlineExceeded, Error
-
-T = TypeVar("T")
 
 _MOMENT_MS = 10
 
@@ -27,7 +22,7 @@ def within_a_moment(receive: Callable[..., bool], blocking_next: Function, watch
         return False
 
 
-def step(next_one: Callable[[], T]) -> T:
+def step[T](next_one: Callable[[], T]) -> T:
     """One turn of the plain loop, which ends when the watcher is closed, and raises every other error."""
     try:
         return next_one()
@@ -38,7 +33,7 @@ def step(next_one: Callable[[], T]) -> T:
         raise
 
 
-async def step_async(next_one: Callable[[], Awaitable[T]]) -> T:
+async def step_async[T](next_one: Callable[[], Awaitable[T]]) -> T:
     try:
         return await next_one()
     except Closed:
@@ -53,7 +48,7 @@ def _advise(error: Error) -> None:
         error.args = (f"{error}; a loop over watcher.changes() waits through outages",)
 
 
-def through_outages(next_one: Callable[[], T]) -> Iterator[T]:
+def through_outages[T](next_one: Callable[[], T]) -> Iterator[T]:
     """It does not spin: the library pauses before it tries again."""
     while True:
         try:
@@ -67,7 +62,7 @@ def through_outages(next_one: Callable[[], T]) -> Iterator[T]:
             yield one
 
 
-async def through_outages_async(next_one: Callable[[], Awaitable[T]]) -> AsyncIterator[T]:
+async def through_outages_async[T](next_one: Callable[[], Awaitable[T]]) -> AsyncIterator[T]:
     while True:
         try:
             one = await next_one()

@@ -1,8 +1,6 @@
 """What is the same in both clients."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, Callable, Optional, TypeVar, Union
+from typing import TYPE_CHECKING, Any, Callable, Optional, TypeVar, Union, Unpack
 
 from . import _hooked
 from ._arguments import Seconds, flag, milliseconds, optional_text, text
@@ -13,9 +11,6 @@ from ._invoke import invoke, new_strings, obtain_strings, obtain_text
 from ._library import lib
 from ._logging import Log
 from .errors import DeadlineExceeded, check
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 C = TypeVar("C", bound="ClientBase")
 

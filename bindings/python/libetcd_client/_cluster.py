@@ -1,7 +1,5 @@
 """The client's operations on members, and discovery."""
 
-from __future__ import annotations
-
 from typing import Iterable, Literal, Optional
 
 from ._arguments import Seconds, flag, optional_text, text

@@ -1,7 +1,5 @@
 """How to reach a cluster, as a configuration of the library."""
 
-from __future__ import annotations
-
 import math
 import numbers
 from ctypes import string_at

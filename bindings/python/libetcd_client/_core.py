@@ -1,11 +1,9 @@
 """What a client shares with the objects that it makes. It has a client of the library for each process that uses it."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from os import getpid
-from typing import NoReturn, TypeVar
+from typing import NoReturn
 
 from . import _exit, _logging, _scheduler
 from ._handle import Handle
@@ -17,7 +15,6 @@ from .errors import Closed, Error, check, decode_kv_of
 from .hook import Hook
 from .key_values import KVResponse
 
-T = TypeVar("T")
 Change = Callable[[Handle], None]
 
 
@@ -71,14 +68,14 @@ class Core:
         change(self.handle)
         self._changes[setting] = rank, change
 
-    def wait(self, call: Call[T]) -> T:
+    def wait[T](self, call: Call[T]) -> T:
         try:
             return call.result()
         except Error as error:
             decode_kv_of(error, self.decode)
             raise
 
-    async def wait_async(self, call: Call[T]) -> T:
+    async def wait_async[T](self, call: Call[T]) -> T:
         try:
             return await call.result_async(self.queue())
         except Error as error:

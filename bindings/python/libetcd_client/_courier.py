@@ -1,7 +1,5 @@
 """A thread that runs the callbacks of a queue, so that neither the main thread nor one of the library has to."""
 
-from __future__ import annotations
-
 import weakref
 from _thread import LockType
 from collections import deque

@@ -1,7 +1,5 @@
 """Lets the library or another thread wake a caller, which may be a thread or a greenlet."""
 
-from __future__ import annotations
-
 from . import _logging, _scheduler
 from ._callbacks import Endings
 from ._handle import Handle

@@ -1,7 +1,5 @@
 """Closes every client when the interpreter exits, so that locks and registrations do not stay for their TTL."""
 
-from __future__ import annotations
-
 import atexit
 import time
 import weakref

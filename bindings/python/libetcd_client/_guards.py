@@ -1,7 +1,5 @@
 """Arguments that protect a write. A variable that happens to be None must not take that protection away."""
 
-from __future__ import annotations
-
 from typing import Any
 
 

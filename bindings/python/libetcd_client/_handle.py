@@ -4,8 +4,6 @@ A signal's handler can raise between any two instructions, so every pointer goes
 its function, or as an out-parameter.
 """
 
-from __future__ import annotations
-
 from ctypes import byref, c_size_t, c_void_p, string_at
 from functools import partial
 from operator import attrgetter, methodcaller

@@ -1,7 +1,5 @@
 """The `with` block around something that is held in etcd: a lock, a session or a registration."""
 
-from __future__ import annotations
-
 from ._arguments import Seconds
 from ._calls import Call, Owned
 from ._handle import Function

@@ -1,25 +1,26 @@
 """Shows methods to `help`, `inspect.signature` and `typing.get_type_hints` as a caller sees them."""
 
-from __future__ import annotations
-
 import functools
 import inspect
 import typing
+from annotationlib import Format
 from collections.abc import Callable
-from typing import Any, TypeVar
+from types import NoneType
+from typing import Any
 
 from ._guards import GUARDS, OMITTED
+from ._request import Call
 
-F = TypeVar("F", bound=Callable[..., Any])
 
-
-def spelled_out(method: F, returns: object = None) -> F:
+def spelled_out[F: Callable[..., Any]](method: F, returns: object = None) -> F:
     """Replaces `**options: Unpack[Options]` by the single keywords, and the result `Call[T]` by `returns` or T."""
-    signature = inspect.signature(method)
+    # A method may name its own class, which does not exist yet.
+    signature = inspect.signature(method, annotation_format=Format.FORWARDREF)
     parameters = list(signature.parameters.values())
     if parameters[-1].kind is inspect.Parameter.VAR_KEYWORD:
-        parameters[-1:] = _keywords(inspect.unwrap(method).__globals__[_inside("Unpack", parameters[-1].annotation)])
-    returns = returns or _inside("Call", signature.return_annotation)
+        (options,) = typing.get_args(parameters[-1].annotation)
+        parameters[-1:] = _keywords(options)
+    returns = returns or _result_of(signature.return_annotation)
     described: Any = method
     described.__signature__ = signature.replace(parameters=parameters, return_annotation=returns)
     described.__annotations__ = {one.name: one.annotation for one in parameters if one.annotation is not one.empty} | {"return": returns}
@@ -33,8 +34,11 @@ def name_methods(kind: type) -> None:
             method.__name__, method.__qualname__ = name, f"{kind.__qualname__}.{name}"
 
 
-def _inside(generic: str, annotation: str) -> str:
-    return annotation[len(generic) + 1 : -1] if annotation.startswith(generic + "[") else annotation
+def _result_of(annotation: object) -> object:
+    if typing.get_origin(annotation) is not Call:
+        return annotation
+    (result,) = typing.get_args(annotation)
+    return None if result is NoneType else result
 
 
 @functools.cache

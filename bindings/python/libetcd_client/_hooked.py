@@ -1,14 +1,11 @@
 """Runs the application's hook around a call, outside of any callback of the library: its futures are lazy."""
 
-from __future__ import annotations
-
 import copy
 import inspect
 import logging
 import sys
 from collections.abc import Callable
 from types import FrameType
-from typing import Generic, TypeVar
 
 from . import _constants
 from ._arguments import text
@@ -18,8 +15,6 @@ from ._loop_queue import LoopQueue
 from ._request import Request
 from .errors import Error, InvalidArgument, Outcome, of_status
 from .hook import Hook, HookCall
-
-T = TypeVar("T")
 
 _BAD_TRACEPARENT = "traceparent: was not sent; it has to look like 00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
 
@@ -38,7 +33,7 @@ def is_running() -> bool:
     return frame is not None
 
 
-def _run(half: Callable[[HookCall], T], call: HookCall) -> T | None:
+def _run[T](half: Callable[[HookCall], T], call: HookCall) -> T | None:
     try:
         return half(call)
     except Exception as error:  # noqa: BLE001
@@ -58,7 +53,7 @@ def _send_traceparent(native: int, traceparent: str) -> None:
         _report(error)
 
 
-class Hooked(Generic[T]):
+class Hooked[T]:
     """A Request between the two halves of a hook, unless the library says that it has none."""
 
     def __init__(self, hook: Hook, begin: Function, arguments: tuple[object, ...], take: Callable[[Handle], T]) -> None:

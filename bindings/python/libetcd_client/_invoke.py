@@ -1,7 +1,5 @@
 """The library's calling conventions."""
 
-from __future__ import annotations
-
 from ctypes import byref, string_at
 from typing import Iterable, Union
 

@@ -1,7 +1,5 @@
 """The keyword arguments of v3 calls, and the options objects that are made of them."""
 
-from __future__ import annotations
-
 from typing import Any, Literal, Mapping, Optional, TypedDict
 
 from . import _constants

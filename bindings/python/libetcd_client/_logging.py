@@ -1,7 +1,5 @@
 """Passes the library's log to the logging module. A courier runs the handlers, so a slow one delays no call and no renewal."""
 
-from __future__ import annotations
-
 import atexit
 import logging
 import os

@@ -1,7 +1,5 @@
 """Tells an asyncio loop when futures and contexts of the library have ended."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 from collections.abc import Callable

@@ -1,14 +1,12 @@
 """The calls of `client.kv` that take a list of keys."""
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from ctypes import c_char_p, c_void_p, sizeof
 from functools import partial
 from itertools import accumulate
-from typing import Any, TypeVar
+from typing import Any
 
 from ._arguments import AnyLease, Seconds, Value, sized
 from ._calls import Call, ClientPart
@@ -24,7 +22,6 @@ from .key_values import KeyValue, KVResponse
 from .locks import LockBase
 
 # The key type of a Mapping is invariant, so Mapping[Value, Value] would refuse a dict[str, str].
-Key = TypeVar("Key", bound=Value)
 
 _WORD = "Q" if sizeof(c_void_p) == 8 else "I"
 _SINGLE = str, bytes, bytearray, memoryview
@@ -87,7 +84,7 @@ def _take_found(decode: bool, future: Handle) -> list[KeyValue | None]:
     return [kv if kv.key else None for kv in named_tuples(KeyValue, *columns(block, count, 6, decode))]
 
 
-def _split(mapping: Mapping[Key, Value] | Iterable[tuple[Value, Value]]) -> tuple[list[Value], list[Value]]:
+def _split[Key: Value](mapping: Mapping[Key, Value] | Iterable[tuple[Value, Value]]) -> tuple[list[Value], list[Value]]:
     if isinstance(mapping, _SINGLE):
         raise TypeError(f"mapping: has to be a mapping or an iterable of pairs, not {type(mapping).__name__}")
     keys: list[Value] = []
@@ -128,7 +125,7 @@ def _divide(keys: list[Value], error: Exception) -> None:
     vars(error).update(written=keys[:written], maybe_written=keys[written : written + maybe], not_written=keys[written + maybe :])
 
 
-def put_many(
+def put_many[Key: Value](
     self: ClientPart,
     mapping: Mapping[Key, Value] | Iterable[tuple[Value, Value]],
     *,
@@ -153,7 +150,7 @@ def put_many(
         raise
 
 
-async def put_many_async(
+async def put_many_async[Key: Value](
     self: ClientPart,
     mapping: Mapping[Key, Value] | Iterable[tuple[Value, Value]],
     *,

@@ -1,23 +1,16 @@
 """Methods that wait for a lock or a session, and return it as an object."""
 
-from __future__ import annotations
-
 import functools
 from ctypes import byref
 from types import GenericAlias
-from typing import TYPE_CHECKING, Any, AsyncContextManager, Callable, Coroutine, Generator, NamedTuple, Optional, TypeVar
+from typing import Any, AsyncContextManager, Callable, Concatenate, Coroutine, Generator, NamedTuple, Optional, TypeVar
 
 from ._arguments import Seconds
-from ._calls import Call, ClientPart, Core, S, T
+from ._calls import Call, ClientPart, Core, P, S, T
 from ._handle import Function, Handle
 from ._help import spelled_out
 from ._invoke import invoke
 from .context import Context
-
-if TYPE_CHECKING:
-    from typing_extensions import Concatenate
-
-    from ._calls import P
 
 M = TypeVar("M", bound=AsyncContextManager[Any])
 

@@ -1,6 +1,4 @@
 """The options of calls of the keys API."""
-from __future__ import annotations
-
 from typing import Optional
 
 from . import _arguments

@@ -3,8 +3,6 @@
 Everything is a chain of built-in iterators, because a loop in Python would cost more than the whole call.
 """
 
-from __future__ import annotations
-
 import io
 import sys
 from collections.abc import Iterator

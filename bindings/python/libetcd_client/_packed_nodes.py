@@ -1,20 +1,16 @@
 """Reads the packed block of a response of the keys API, which the header describes at etcd_response_packed."""
 
-from __future__ import annotations
-
 import struct
 from collections.abc import Callable
-from datetime import datetime, timedelta, timezone
-from typing import Any, Optional, TypeVar, Union
+from datetime import UTC, datetime, timedelta
+from typing import Any
 
 from ._handle import Handle
 from ._library import quick_lib
 from ._packed import Memory
 
-N = TypeVar("N")
-
 #: Makes a node from the fields of a Node, in their order. A value that is not UTF-8 comes as bytes.
-MakeNode = Callable[[str, Union[str, bytes], bool, int, int, int, Optional[datetime], tuple[N, ...], bool], N]
+type MakeNode[N] = Callable[[str, str | bytes, bool, int, int, int, datetime | None, tuple[N, ...], bool], N]
 
 _HEADER = struct.Struct("=2qQ5q")
 _ROW = struct.Struct("=2q2Q6q")
@@ -22,10 +18,10 @@ _ABSENT = -1
 _IS_DIR = 1
 _HAS_EXPIRATION = 2
 _IS_TTL_GUESSED = 4
-_EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
-def unpack(response: Handle, make: MakeNode[N]) -> dict[str, Any]:
+def unpack[N](response: Handle, make: MakeNode[N]) -> dict[str, Any]:
     """The fields of a Response, with the nodes that `make` returns. Children come first, so no depth needs recursion."""
     if not (address := quick_lib.etcd_response_packed(response, None)):
         raise MemoryError("no memory to copy a response")

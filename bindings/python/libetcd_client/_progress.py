@@ -1,7 +1,5 @@
 """Passes the progress of a snapshot to the application's function, which a courier runs outside of the library's callback."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

@@ -1,17 +1,13 @@
 """Queues of the library that a thread or an event loop serves for as long as somebody uses them."""
 
-from __future__ import annotations
-
 import weakref
 from collections.abc import Callable, Hashable
 from functools import partial
 from os import getpid
-from typing import Any, TypeVar
+from typing import Any
 
 from ._handle import Handle, allocated
 from ._library import lib, quick_lib
-
-T = TypeVar("T")
 
 _shared: dict[tuple[int, Hashable], weakref.ref[Any]] = {}
 
@@ -21,12 +17,12 @@ def new_queue() -> Handle:
     return queue
 
 
-def wake_when_dropped(owner: T, queue: Handle) -> weakref.ref[T]:
+def wake_when_dropped[T](owner: T, queue: Handle) -> weakref.ref[T]:
     """A weak reference for whoever serves the queue. As it dies, a built-in wakes the queue, so that the server can end too."""
     return weakref.ref(owner, partial(next, map(quick_lib.etcd_queue_wakeup, [queue])))
 
 
-def shared(purpose: Hashable, new: Callable[[], T]) -> T:
+def shared[T](purpose: Hashable, new: Callable[[], T]) -> T:
     """The object that this process has for a purpose, while anybody refers to it. Threads that race may get one each."""
     found: T | None = existing(purpose)
     if found is None:

@@ -1,7 +1,5 @@
 """Reports when the cluster becomes unreachable or reachable. One courier copies the reports for the whole process."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from dataclasses import dataclass

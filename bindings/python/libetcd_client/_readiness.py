@@ -7,7 +7,7 @@ if sys.platform == "win32":
     from ._readiness_windows import add_reader, remove_reader
 else:
     from asyncio import AbstractEventLoop
-    from typing import Callable
+    from collections.abc import Callable
 
     from ._handle import Handle
     from ._library import lib

@@ -2,16 +2,14 @@
 
 Python handles signals only on the main thread, so no interrupt can keep this thread from waiting again.
 """
-from __future__ import annotations
-
 import ctypes
 import sys
 import threading
 from asyncio import AbstractEventLoop
+from collections.abc import Callable
 from contextlib import suppress
 from ctypes.wintypes import DWORD, HANDLE
 from queue import Empty, SimpleQueue
-from typing import Callable
 
 from ._handle import Handle
 from ._library import lib

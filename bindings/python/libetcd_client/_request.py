@@ -1,6 +1,4 @@
 """A call that goes on by itself: a future of the library, and how to take what it brings."""
-from __future__ import annotations
-
 from contextlib import closing
 from ctypes import byref, c_bool
 from typing import Callable, Generic, Protocol, TypeVar

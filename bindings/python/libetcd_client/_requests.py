@@ -1,6 +1,4 @@
 """The calls of the keys API and about the cluster: what the blocking client and that of asyncio have in common."""
-from __future__ import annotations
-
 from typing import Optional
 
 from . import _options

@@ -3,8 +3,6 @@
 What counts is whether this thread has a hub at the moment of a wait, not what was patched or when.
 """
 
-from __future__ import annotations
-
 import _thread
 import importlib
 import sys

@@ -1,7 +1,5 @@
 """Passes keyword arguments to the setters of an options object."""
 
-from __future__ import annotations
-
 from typing import Any, Callable, Mapping
 
 from . import _constants

@@ -1,12 +1,9 @@
 # Generated from src/client/settings/table.rs by `make generate`. Do not edit.
 """The settings of a client."""
 
-# Python 3.9 evaluates these annotations for `help`, and does not know `X | Y`.
-# ruff: noqa: FA100
-
 import logging
 from collections.abc import Mapping
-from typing import Literal, Optional, TypedDict, Union
+from typing import Literal, TypedDict
 
 from ._arguments import FilePath, Seconds, Value
 from .hook import Hook
@@ -79,48 +76,48 @@ class Settings(TypedDict, total=False):
     hook                  It runs before each call, and returns None or the function to run after it.
     """
 
-    wait_for_ready: Union[bool, str, None]
-    cluster_id: Union[str, int, None]
-    selection: Union[str, int, None]
-    proxy: Union[str, int, None]
-    headers: Union[str, Mapping[str, str], Literal[False], None]
-    max_redirects: Union[int, str, None]
-    request_timeout: Union[Seconds, str, None]
-    connect_timeout: Union[Seconds, str, None]
-    header_timeout: Union[Seconds, str, None]
-    max_response_bytes: Union[int, str, None]
-    username: Union[str, int, None]
-    password: Optional[str]
-    token: Union[str, Literal[False], None]
-    ca_file: Optional[FilePath]
-    ca_pem: Optional[Value]
-    system_roots: Union[bool, str, None]
-    cert_file: Optional[FilePath]
-    key_file: Optional[FilePath]
-    cert_pem: Optional[Value]
-    key_pem: Optional[Value]
-    key_password: Optional[str]
-    server_name: Union[str, int, None]
-    insecure_skip_verify: Union[bool, str, None]
-    namespace: Union[Value, int, None]
-    receipts: Union[Value, int, None]
-    batch_reads: Union[bool, str, None]
-    batch_writes: Union[bool, str, None]
-    batch_transactions: Union[bool, str, None]
-    combine_updates: Union[bool, str, None]
-    max_mirror_age: Union[Seconds, str, None]
-    protocol: Union[str, int, None]
-    v2_transport: Union[str, int, None]
-    v3_root: Union[str, int, None]
-    keys_prefix: Union[str, int, None]
-    new_keys_as_set: Union[bool, str, None]
-    quorum_reads: Union[bool, str, None]
-    refuse_isolated: Union[bool, str, None]
-    resend_sets: Union[bool, str, None]
-    operation_label: Union[bool, str, None]
-    decode: Union[bool, str]
-    logger: Optional[logging.Logger]
-    hook: Optional[Hook]
+    wait_for_ready: bool | str | None
+    cluster_id: str | int | None
+    selection: str | int | None
+    proxy: str | int | None
+    headers: str | Mapping[str, str] | Literal[False] | None
+    max_redirects: int | str | None
+    request_timeout: Seconds | str | None
+    connect_timeout: Seconds | str | None
+    header_timeout: Seconds | str | None
+    max_response_bytes: int | str | None
+    username: str | int | None
+    password: str | None
+    token: str | Literal[False] | None
+    ca_file: FilePath | None
+    ca_pem: Value | None
+    system_roots: bool | str | None
+    cert_file: FilePath | None
+    key_file: FilePath | None
+    cert_pem: Value | None
+    key_pem: Value | None
+    key_password: str | None
+    server_name: str | int | None
+    insecure_skip_verify: bool | str | None
+    namespace: Value | int | None
+    receipts: Value | int | None
+    batch_reads: bool | str | None
+    batch_writes: bool | str | None
+    batch_transactions: bool | str | None
+    combine_updates: bool | str | None
+    max_mirror_age: Seconds | str | None
+    protocol: str | int | None
+    v2_transport: str | int | None
+    v3_root: str | int | None
+    keys_prefix: str | int | None
+    new_keys_as_set: bool | str | None
+    quorum_reads: bool | str | None
+    refuse_isolated: bool | str | None
+    resend_sets: bool | str | None
+    operation_label: bool | str | None
+    decode: bool | str
+    logger: logging.Logger | None
+    hook: Hook | None
 
 
 #: The kind of each plain setting, which decides how its value becomes text

@@ -1,7 +1,5 @@
 """Makes snapshots, lookups in DNS and the close of a client interruptible, by running them in a thread. They have no future."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from contextlib import suppress

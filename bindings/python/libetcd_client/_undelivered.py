@@ -1,20 +1,15 @@
 """Results that the library gives only once: batches, events and pages. They stay here until a call returns them."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Awaitable, Callable
 from ctypes import byref
-from typing import Generic, TypeVar
 
 from ._handle import Function, Handle
 from ._invoke import ErrorHandle
 from .errors import check
 
-T = TypeVar("T")
 
-
-class Undelivered(Generic[T]):
+class Undelivered[T]:
     """The library writes a result straight into a place of this object, so no exception can lose it on its way.
 
     It needs no lock, which a signal could leave held: of the threads that have copied a result, the one that deletes it delivers it.
@@ -61,7 +56,7 @@ class Undelivered(Generic[T]):
             if oldest is not None:
                 key, result = oldest
                 try:
-                    del self._places[key]  # Python handles signals after a call, such as `pop`, but since 3.11 not after this
+                    del self._places[key]  # Python handles signals after a call, such as `pop`, but not after this
                 except KeyError:
                     continue
                 return result

@@ -1,7 +1,5 @@
 """Warnings about calls that work, but probably not as they were meant."""
 
-from __future__ import annotations
-
 import sys
 import warnings
 

@@ -1,10 +1,8 @@
 """The client for asyncio."""
 
-from __future__ import annotations
-
 import warnings
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any, Callable, Literal, Optional, overload
+from typing import Any, Callable, Literal, Optional, Unpack, overload
 
 from . import _client_base, _cluster, _reachability, locks, sessions
 from ._arguments import Seconds, Value
@@ -23,9 +21,6 @@ from .maintenance import AsyncMaintenance
 from .members import Member, ServerVersion
 from .mirror import AsyncMirror
 from .registration import AsyncRegistration
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 
 class AsyncClient(_client_base.ClientBase, AsyncKeys):

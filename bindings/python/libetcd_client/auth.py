@@ -1,7 +1,5 @@
 """Users, roles and permissions: `client.auth`."""
 
-from __future__ import annotations
-
 from ctypes import byref, c_uint64
 from dataclasses import dataclass
 from typing import Literal, NamedTuple, Optional

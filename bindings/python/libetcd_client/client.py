@@ -1,8 +1,6 @@
 """The blocking client, for any number of threads."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, Literal, Optional, overload
+from typing import Any, Literal, Optional, Unpack, overload
 
 from . import _client_base, _cluster, _reachability, locks, sessions
 from ._arguments import Seconds, Value
@@ -21,9 +19,6 @@ from .maintenance import Maintenance
 from .members import Member, ServerVersion
 from .mirror import Mirror
 from .registration import Registration
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 DEFAULT_ENDPOINT = "http://127.0.0.1:2379"
 

@@ -1,6 +1,4 @@
 """Cancels calls and limits their time, from any thread."""
-from __future__ import annotations
-
 import asyncio
 from contextlib import closing
 from typing import Optional

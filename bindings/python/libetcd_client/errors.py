@@ -1,6 +1,4 @@
 """What a call can raise: a class for each kind, below Error."""
-from __future__ import annotations
-
 import enum
 from typing import Any, Optional, Union
 

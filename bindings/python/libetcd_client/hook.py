@@ -1,10 +1,7 @@
 """The hook around each call, for tracing: `Client(hook=function)`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Optional
 
 from . import _constants
 from .errors import Error, status_name
@@ -29,4 +26,4 @@ class HookCall:
 
 #: Runs before a call. It returns None, or a function that runs after the call. Both run on the caller's thread or in its task.
 #: Calls that they make have no hook. Their exceptions go to the logger "etcd_client", and do not affect the call.
-Hook = Callable[[HookCall], Optional[Callable[[HookCall], object]]]
+Hook = Callable[[HookCall], Callable[[HookCall], object] | None]

@@ -1,7 +1,5 @@
 """What the v3 API returns: key-values, responses and events. All are immutable copies."""
 
-from __future__ import annotations
-
 import struct
 from dataclasses import dataclass
 from itertools import repeat

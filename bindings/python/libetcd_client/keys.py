@@ -1,7 +1,5 @@
 """The keys API, with the directories and texts of etcd v2: `client.keys`. The client itself has the same methods."""
 
-from __future__ import annotations
-
 from ._arguments import Seconds, Value, milliseconds, sized, text
 from ._calls import Call, ClientPart, awaitable, blocking
 from ._client_base import ClientBase

@@ -1,9 +1,7 @@
 """The v3 API: `client.kv`."""
 
-from __future__ import annotations
-
 from functools import partial
-from typing import TYPE_CHECKING, AsyncIterator, Iterator, Optional
+from typing import AsyncIterator, Iterator, Optional, Unpack
 
 from . import _many, stm
 from ._arguments import Seconds, Value, flag, integer, sized
@@ -21,9 +19,6 @@ from .key_values import KVResponse, copy_response, responder_of
 from .kv_watcher import AsyncKVWatcher, KVWatcher
 from .locks import LockBase
 from .txn import Txn, build
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 
 def _get(

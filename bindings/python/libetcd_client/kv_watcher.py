@@ -1,7 +1,5 @@
 """Watches of the v3 API."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import AsyncIterator, Iterator, Optional
 

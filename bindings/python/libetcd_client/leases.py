@@ -1,7 +1,5 @@
 """Leases: `client.leases`."""
 
-from __future__ import annotations
-
 from ctypes import byref, c_int64
 from dataclasses import dataclass
 from typing import Any, Optional

@@ -1,7 +1,5 @@
 """Locks and leaders. A leader is a lock holder that publishes a value."""
 
-from __future__ import annotations
-
 from typing import Callable, Optional, cast
 
 from . import _constants

@@ -1,7 +1,5 @@
 """Maintenance of a cluster: `client.maintenance`."""
 
-from __future__ import annotations
-
 import enum
 import os
 from ctypes import byref, c_int64, c_uint32

@@ -1,6 +1,4 @@
 """The members of a cluster."""
-from __future__ import annotations
-
 from ctypes import c_void_p
 from dataclasses import dataclass
 from typing import Union

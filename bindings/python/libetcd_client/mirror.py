@@ -1,12 +1,10 @@
 """A local copy of a prefix, which the library keeps current."""
 
-from __future__ import annotations
-
 import weakref
 from collections.abc import Callable
 from contextlib import suppress
 from ctypes import byref, c_int64, c_size_t, create_string_buffer
-from typing import TYPE_CHECKING, Any, AsyncIterator, ItemsView, Iterator, KeysView, Mapping, Optional, TypeVar, Union, ValuesView, overload
+from typing import Any, AsyncIterator, ItemsView, Iterator, KeysView, Mapping, Optional, TypeVar, Union, Unpack, ValuesView, overload
 
 from ._arguments import Seconds, Value, flag, integer, sized
 from ._calls import Call, Core, Owned, awaitable, blocking
@@ -21,14 +19,7 @@ from .context import Context
 from .errors import Canceled, Closed, Error, of_status
 from .key_values import KVResponse, copy_response
 
-if TYPE_CHECKING:
-    import typing_extensions
-    from typing_extensions import Unpack
-
-    Text = typing_extensions.TypeVar("Text", bytes, str, default=bytes)
-else:
-    Text = TypeVar("Text", bytes, str)
-
+Text = TypeVar("Text", bytes, str, default=bytes)
 D = TypeVar("D")
 
 # What `keep_going` waits through, although somebody has to act. The mirror keeps trying, with pauses.

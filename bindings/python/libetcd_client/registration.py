@@ -1,7 +1,5 @@
 """A key that stays in etcd while the process lives."""
 
-from __future__ import annotations
-
 import warnings
 from ctypes import byref
 from functools import partial

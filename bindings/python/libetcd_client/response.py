@@ -1,6 +1,4 @@
 """The answer to a call about keys, or an event of a watch."""
-from __future__ import annotations
-
 from dataclasses import dataclass, fields
 from datetime import datetime
 from typing import Any, Iterable, Iterator, Optional, Union

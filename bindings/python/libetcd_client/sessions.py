@@ -1,7 +1,5 @@
 """Sessions: leases that renew themselves."""
 
-from __future__ import annotations
-
 from typing import Optional
 
 from . import _constants

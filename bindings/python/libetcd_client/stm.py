@@ -1,11 +1,9 @@
 """Read, change, write: the loops of `kv.update` and `kv.transact`. The library finds the conflicts, and pauses after them."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Awaitable, Callable
 from contextlib import closing
-from typing import TypeVar, cast
+from typing import cast
 
 from ._arguments import AnyLease, Seconds, Value, sized
 from ._calls import Call, ClientPart, Owned
@@ -20,8 +18,6 @@ from .context import Context
 from .errors import ConditionFailed, Error, InvalidArgument
 from .key_values import KeyValue
 from .locks import LockBase
-
-T = TypeVar("T")
 
 
 class _Loop(Owned):
@@ -134,7 +130,7 @@ class AsyncSTM(_Run):
         return await self._core.wait_async(self._read(key))
 
 
-def transact(
+def transact[T](
     self: ClientPart,
     function: Callable[[STM], T],
     *,
@@ -168,7 +164,7 @@ def transact(
             return result
 
 
-async def transact_async(
+async def transact_async[T](
     self: ClientPart,
     function: Callable[[AsyncSTM], Awaitable[T] | T],
     *,
@@ -245,7 +241,7 @@ def _store(stm: _Run, key: Value, value: Value | None) -> bytes | None:
     return cast(bytes, decoded(stored)) if stm._core.decode else stored
 
 
-def _plain(result: T) -> T:
+def _plain[T](result: T) -> T:
     """Otherwise a coroutine function would seem to succeed without having run."""
     if inspect.iscoroutine(result):
         result.close()
@@ -253,5 +249,5 @@ def _plain(result: T) -> T:
     return result
 
 
-async def _awaited(result: Awaitable[T] | T) -> T:
+async def _awaited[T](result: Awaitable[T] | T) -> T:
     return cast("T", await result) if inspect.isawaitable(result) else result

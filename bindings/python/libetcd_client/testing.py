@@ -10,8 +10,6 @@ PYTEST_DONT_REWRITE, or pytest would warn when a conftest.py also imports this m
 # pytest is optional, also where the types are checked.
 # mypy: disable-error-code="import-not-found, untyped-decorator"
 
-from __future__ import annotations
-
 import importlib.util
 import os
 import secrets
@@ -24,13 +22,10 @@ import time
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, TypedDict
+from typing import Self, TypedDict
 
 from .client import Client
 from .errors import LeaseNotFound
-
-if TYPE_CHECKING:
-    from typing_extensions import Self
 
 __all__ = ["EtcdServer", "EtcdSettings"]
 

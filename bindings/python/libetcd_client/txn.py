@@ -1,8 +1,6 @@
 """Transactions."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Literal, Optional
+from typing import Literal, Optional, Unpack
 
 from . import _constants
 from ._arguments import Value, choice, end_of_range, flag, integer, sized
@@ -11,9 +9,6 @@ from ._help import spelled_out
 from ._kv_options import FIELDS, DeleteOptions, GetOptions, PutOptions, as_lock, delete_options, get_options, put_options
 from ._library import lib
 from .locks import LockBase
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 Operator = Literal["==", ">", "<", "!="]
 _OPERATORS = {"==": _constants.EQUAL, ">": _constants.GREATER, "<": _constants.LESS, "!=": _constants.NOT_EQUAL}

@@ -1,6 +1,4 @@
 """Watches of the keys API."""
-from __future__ import annotations
-
 import asyncio
 from functools import partial
 from typing import AsyncIterator, Iterator, Optional

@@ -1,7 +1,5 @@
 """The three groups of tests: those of the package itself, hosts/ and switching/. Each runs in a pytest of its own."""
 
-from __future__ import annotations
-
 import os
 import shlex
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Puts etcds into PATH, for the groups whose tests start their own servers."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import tempfile

@@ -28,7 +28,7 @@ class Loader(unittest.TestCase):
             copy.parent.mkdir()
             shutil.copy(library_in(Path("/proc/self/maps").read_text()), copy)
 
-    def run_import(self, named: str = "") -> "subprocess.CompletedProcess[str]":
+    def run_import(self, named: str = "") -> subprocess.CompletedProcess[str]:
         environment = {**os.environ, "ETCD_CLIENT_LIBRARY": named, "LD_LIBRARY_PATH": str(self.system.parent)}
         command = [sys.executable, "-c", "import libetcd_client; print(open('/proc/self/maps').read())"]
         return subprocess.run(command, cwd=self.folder, env=environment, capture_output=True, text=True, check=False)

@@ -10,7 +10,7 @@ import libetcd_client
 PACKAGE = os.path.dirname(libetcd_client.__file__)
 BLOCK_METHODS = "__enter__", "__exit__", "__aenter__", "__aexit__"
 FINALIZER = "_warn"  #: of what was dropped without a close; Python discards whatever a finalizer raises
-AWAIT_GOES_ON = "YIELD_FROM", "JUMP_BACKWARD_NO_INTERRUPT"
+AWAIT_GOES_ON = "JUMP_BACKWARD_NO_INTERRUPT"
 
 
 def is_call(instruction):
@@ -46,7 +46,6 @@ class Tracer:
 
     def __enter__(self):
         self._is_on = True
-        sys._getframe().f_trace_opcodes = True  # Python 3.12 traces no instructions unless a frame has asked before
         sys.settrace(self._on_call)
 
     def __exit__(self, *_):
@@ -72,7 +71,7 @@ class Tracer:
             if name == "JUMP_BACKWARD" or is_call(name):
                 self.in_hand_over.append(name)
             return
-        is_start = previous == "start" and name not in AWAIT_GOES_ON
+        is_start = previous == "start" and name != AWAIT_GOES_ON
         takes_signals = is_start or is_call(previous) or name == "JUMP_BACKWARD"
         if takes_signals or not self._signals_only:
             self._left -= 1

@@ -1,7 +1,5 @@
 """Checks the HTML of the site: a function's name leads to its entry in the reference, and a link to an example leads to its source."""
 
-from __future__ import annotations
-
 import html
 import re
 import sys

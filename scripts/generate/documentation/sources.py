@@ -1,7 +1,5 @@
 """The pages of the site that are in no menu: the source of each example that a document links to, and the licences."""
 
-from __future__ import annotations
-
 from pathlib import PurePosixPath
 
 from .header import ROOT

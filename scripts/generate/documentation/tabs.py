@@ -1,7 +1,5 @@
 """The examples of docs/examples: a page has an excerpt and a line of links, and the site has a tab for each language."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 

@@ -87,9 +87,9 @@ GO_OTHER_FIELDS = [
 
 # The type and the explanation of each keyword.
 PYTHON_OTHER_KEYWORDS = {
-    "decode": ("Union[bool, str]", "Keys and values of the v3 API come out as str, not as bytes. Default: false."),
-    "logger": ("Optional[logging.Logger]", "A logging.Logger, whose level is read when the client is made."),
-    "hook": ("Optional[Hook]", "It runs before each call, and returns None or the function to run after it."),
+    "decode": ("bool | str", "Keys and values of the v3 API come out as str, not as bytes. Default: false."),
+    "logger": ("logging.Logger | None", "A logging.Logger, whose level is read when the client is made."),
+    "hook": ("Hook | None", "It runs before each call, and returns None or the function to run after it."),
 }
 
 

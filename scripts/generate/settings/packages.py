@@ -22,18 +22,18 @@ class Kind:
 
 
 KINDS = {
-    "Flag": Kind("Union[bool, str, None]", "bool", "flag", "bool on = true", "perhaps"),
-    "Duration": Kind("Union[Seconds, str, None]", "time.Duration", "duration", "duration time", "soon"),
-    "Integer": Kind("Union[int, str, None]", "int64", "integer", "std::int64_t number", "many"),
-    "Choice": Kind("Union[str, int, None]", "string", "text", "std::string_view text", "other"),
-    "Text": Kind("Union[str, int, None]", "string", "text", "std::string_view text", "NUL"),
-    "List": Kind("Union[str, Iterable[str], None]", "[]string", "list", "std::string_view text", "NUL"),
-    "Headers": Kind("Union[str, Mapping[str, str], None]", "map[string]string", "headers", "std::string_view text", "upgrade: other"),
-    "Secret": Kind("Optional[str]", "string", "text", "std::string_view text", "NUL"),
-    "Path": Kind("Optional[FilePath]", "string", "text", "std::string_view path", "NUL"),
-    "Prefix": Kind("Union[str, int, None]", "string", "text", "std::string_view prefix", "NUL"),
-    "Bytes": Kind("Union[Value, int, None]", "string", "text", "std::string_view bytes", "LONG"),
-    "Pem": Kind("Optional[Value]", "[]byte", "bytes", "std::string_view pem", "nonsense"),
+    "Flag": Kind("bool | str | None", "bool", "flag", "bool on = true", "perhaps"),
+    "Duration": Kind("Seconds | str | None", "time.Duration", "duration", "duration time", "soon"),
+    "Integer": Kind("int | str | None", "int64", "integer", "std::int64_t number", "many"),
+    "Choice": Kind("str | int | None", "string", "text", "std::string_view text", "other"),
+    "Text": Kind("str | int | None", "string", "text", "std::string_view text", "NUL"),
+    "List": Kind("str | Iterable[str] | None", "[]string", "list", "std::string_view text", "NUL"),
+    "Headers": Kind("str | Mapping[str, str] | None", "map[string]string", "headers", "std::string_view text", "upgrade: other"),
+    "Secret": Kind("str | None", "string", "text", "std::string_view text", "NUL"),
+    "Path": Kind("FilePath | None", "string", "text", "std::string_view path", "NUL"),
+    "Prefix": Kind("str | int | None", "string", "text", "std::string_view prefix", "NUL"),
+    "Bytes": Kind("Value | int | None", "string", "text", "std::string_view bytes", "LONG"),
+    "Pem": Kind("Value | None", "[]byte", "bytes", "std::string_view pem", "nonsense"),
 }
 HIDDEN_KINDS = ("Secret", "Pem", "Headers")
 
@@ -41,12 +41,9 @@ PYTHON = '''\
 # {notice}
 """The settings of a client."""
 
-# Python 3.9 evaluates these annotations for `help`, and does not know `X | Y`.
-# ruff: noqa: FA100
-
 import logging
 from collections.abc import {collections}
-from typing import Literal, Optional, TypedDict, Union
+from typing import Literal, TypedDict
 
 from ._arguments import FilePath, Seconds, Value
 from .hook import Hook
@@ -170,9 +167,9 @@ def accepts() -> dict[str, str]:
 
 def python_hint(row: Row) -> str:
     hint = KINDS[row.kind].python
-    if not row.is_optional or " int," in hint:
+    if not row.is_optional or "int" in hint.split(" | "):
         return hint
-    return f"Union[{hint.partition('[')[2].removesuffix(']').removesuffix(', None')}, Literal[False], None]"
+    return hint.removesuffix(" | None") + " | Literal[False] | None"
 
 
 def wrapped(text: str, first: str, others: str) -> str:

@@ -1,7 +1,5 @@
 """Runs a Python program in which `import etcd3` and `import etcd` find the layers."""
 
-from __future__ import annotations
-
 import argparse
 import importlib.util
 import os

@@ -1,7 +1,5 @@
 """Gives the layers the names of their originals: in this process by an import hook, and in others by the folder old_names."""
 
-from __future__ import annotations
-
 import functools
 import importlib
 import importlib.abc

@@ -1,7 +1,5 @@
 """ETCD_CLIENT_SETTINGS, which overrides the defaults of a layer, and not the arguments of the program."""
 
-from __future__ import annotations
-
 import os
 from typing import Any
 

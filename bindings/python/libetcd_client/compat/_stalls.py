@@ -3,16 +3,11 @@
 The library reports it as it does any outage. The originals do not notice it, because their connections stay open, so their watches wait.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
-from typing import TypeVar
 
 from .. import Code, Error
 from .._constants import ERR_NO_LEADER, ERR_TIMEOUT
-
-T = TypeVar("T")
 
 PAUSE = 0.1  #: the seconds between two tries, since a member without a leader refuses at once
 _GRPC_UNAVAILABLE = 14
@@ -27,7 +22,7 @@ def is_stall(error: Error) -> bool:
     )
 
 
-def through_stalls(read: Callable[[], T]) -> T:
+def through_stalls[T](read: Callable[[], T]) -> T:
     """Repeats `read` until it succeeds or fails for another reason, such as its deadline."""
     while True:
         try:

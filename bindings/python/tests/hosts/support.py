@@ -1,7 +1,5 @@
 """Starts programs, and waits for conditions."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal
@@ -12,16 +10,14 @@ import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import IO, Any, TypeVar
-
-T = TypeVar("T")
+from typing import IO, Any
 
 PROGRAMS = Path(__file__).parent / "programs"
 #: Seconds. Only a test that fails waits so long. The programs' leases last longer, so nothing passes because one has expired.
 PATIENCE = 60
 
 
-def until(condition: Callable[[], T]) -> T:
+def until[T](condition: Callable[[], T]) -> T:
     deadline = time.monotonic() + PATIENCE
     while not (result := condition()):
         assert time.monotonic() < deadline, "the condition did not come true"

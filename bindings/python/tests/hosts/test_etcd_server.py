@@ -1,7 +1,5 @@
 """EtcdServer, without the fixtures."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

@@ -1,7 +1,5 @@
 """The fixtures, in a user's project."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from pathlib import Path

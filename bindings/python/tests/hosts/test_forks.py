@@ -1,7 +1,5 @@
 """multiprocessing and os.fork. The cases are in programs/forks.py."""
 
-from __future__ import annotations
-
 import pytest
 from libetcd_client.testing import EtcdSettings
 
@@ -24,6 +22,6 @@ from tests.hosts.support import python
     ],
 )
 def test_fork(etcd_settings: EtcdSettings, case: str) -> None:
-    # From 3.12 on, Python warns of every fork in a process with threads.
+    # Python warns of every fork in a process with threads.
     with python("-Wignore:This process:DeprecationWarning", "forks.py", case, settings=etcd_settings) as program:
         assert program.finish() == ""

@@ -1,7 +1,5 @@
 """gevent and eventlet. The checks are in programs/greenlet_checks.py."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """A service with a client at module level, a mirror and a lock, in two workers of real servers."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

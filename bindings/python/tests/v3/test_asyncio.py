@@ -13,7 +13,7 @@ class Asyncio(V3Test, unittest.IsolatedAsyncioTestCase):
         self.aio = AsyncClient(endpoints(), namespace=self.namespace, request_timeout=WAIT)
         self.addAsyncCleanup(self.aio.close)
 
-    async def cancel(self, task: "asyncio.Task[object]") -> None:
+    async def cancel(self, task: asyncio.Task[object]) -> None:
         task.cancel()
         with self.assertRaises(asyncio.CancelledError):
             await task

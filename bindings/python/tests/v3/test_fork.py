@@ -25,7 +25,7 @@ class Programs(V3Test):
         with program(before + HEAD.format(endpoints=endpoints(), namespace=self.namespace) + source) as child:
             output = child.stdout.read()
             self.assertEqual(0, child.wait(), output)
-        # Python 3.12 warns of every fork in a process with threads.
+        # Python warns of every fork in a process with threads.
         return "".join(line for line in output.splitlines(True) if "DeprecationWarning" not in line and "os.fork()" not in line)
 
 

@@ -184,7 +184,7 @@ class Values(V3Test):
 class Introspection(V3Test):
     def test_methods_show_their_names_options_and_results(self):
         signature = inspect.signature(self.kv.put)
-        self.assertEqual(("KV.put", "KVResponse"), (self.kv.put.__qualname__, signature.return_annotation))
+        self.assertEqual(("KV.put", KVResponse), (self.kv.put.__qualname__, signature.return_annotation))
         self.assertLessEqual({"key", "value", "timeout", "ttl", "lock"}, set(signature.parameters))
         self.assertEqual("<omitted>", repr(signature.parameters["lock"].default))
         for method, result in (self.kv.put, KVResponse), (self.client.lock, Lock), (Txn.put, Txn), (Client.__init__, type(None)):

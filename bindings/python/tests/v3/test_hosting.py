@@ -189,7 +189,7 @@ class Closing(V3Test):
             asyncio.get_running_loop().set_exception_handler(lambda _, report: reports.append(report["message"]))
             async with AsyncClient(url) as client:
                 for _ in range(30):
-                    with self.assertRaises(asyncio.TimeoutError):
+                    with self.assertRaises(TimeoutError):
                         await asyncio.wait_for(client.keys.watch("/a").next(), 0.003)
             gc.collect()
             return reports

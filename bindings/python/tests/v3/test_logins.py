@@ -1,7 +1,5 @@
 """The login and the headers of a client, and their change while it runs."""
 
-from __future__ import annotations
-
 import base64
 import socket
 from collections.abc import Callable

@@ -3,7 +3,8 @@
 import asyncio
 import pickle
 import time
-from typing import Any, Callable
+from collections.abc import Callable
+from typing import Any
 from unittest import mock
 
 from libetcd_client import AsyncClient, Closed, DeadlineExceeded, Error, InvalidArgument, KeyValue, LeaseLost, LeaseNotFound, Outcome

@@ -22,7 +22,7 @@ class Readme(V3Test):
         self.service, self.first, update, self.lock, self.election, self.configuration, self.aio, hook, self.keys = programs
         self.recipes = [update, hook]
 
-    def interrupt(self, child: "subprocess.Popen[str]") -> None:
+    def interrupt(self, child: subprocess.Popen[str]) -> None:
         """Repeats Ctrl-C, because one that arrives in a finalizer of the standard library is lost."""
         while child.poll() is None:
             child.send_signal(signal.SIGINT)

@@ -1,7 +1,5 @@
 """Every setting reaches the library, and Python's types become its text. The library's own tests have the rules for that text."""
 
-from __future__ import annotations
-
 import asyncio
 import configparser
 import os

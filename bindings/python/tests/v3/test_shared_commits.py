@@ -1,7 +1,5 @@
 """The settings combine_updates and batch_transactions."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 import unittest

@@ -1,18 +1,13 @@
 """The library's client behind a `Client`: which members it uses, when a call is tried again, and which cluster has answered."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from contextlib import suppress
-from typing import TypeVar
 
 from ... import ApiError, Client, Context, Error, Response, Settings
 from .._stalls import PAUSE, is_stall, through_stalls
 from . import _hosts
 from ._errors import EtcdClusterIdChanged, may_have_happened, raise_translated
-
-T = TypeVar("T")
 
 # All times are seconds.
 _LEARNING_INTERVAL = 60
@@ -40,7 +35,7 @@ class Connection:
         self.cluster_id = cluster_id
         self._is_cluster_confirmed = not cluster_id
 
-    def call(self, operation: Callable[[], T], timeout: float | None = None) -> T:
+    def call[T](self, operation: Callable[[], T], timeout: float | None = None) -> T:
         """Makes a call of the library, and raises python-etcd's exceptions.
 
         If the client may reconnect, it tries again during a stall, for `timeout` at most. A write that may have happened is not sent again.
@@ -55,11 +50,11 @@ class Connection:
                     raise_translated(error)
             time.sleep(PAUSE)
 
-    def wait(self, read: Callable[[], T]) -> T:
+    def wait[T](self, read: Callable[[], T]) -> T:
         """Takes a step of a watch, which outlasts every stall. Raises the library's errors."""
         return through_stalls(lambda: self._attempt(read))
 
-    def _attempt(self, operation: Callable[[], T]) -> T:
+    def _attempt[T](self, operation: Callable[[], T]) -> T:
         self._maintain_endpoints()
         try:
             return operation()

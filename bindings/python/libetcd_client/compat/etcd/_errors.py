@@ -1,7 +1,5 @@
 """The exceptions of python-etcd, and which of them stands for an error of the library."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar, NoReturn
 
 from ... import ApiError, AuthError, Code, Error, InvalidArgument, MembersError, Outcome

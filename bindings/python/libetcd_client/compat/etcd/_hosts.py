@@ -1,7 +1,5 @@
 """The URLs of a client: from its arguments, from DNS, and from the cluster's members."""
 
-from __future__ import annotations
-
 import importlib
 import ipaddress
 import logging

@@ -1,7 +1,5 @@
 """How a watch reports a new key over v3, where an event does not say which call has made it."""
 
-from __future__ import annotations
-
 import logging
 import os
 import re

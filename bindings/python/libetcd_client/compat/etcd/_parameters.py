@@ -1,7 +1,5 @@
 """python-etcd sends each argument as text, and etcd v2 parses that. These functions accept and refuse the same arguments."""
 
-from __future__ import annotations
-
 import re
 from typing import NoReturn
 from urllib.parse import unquote

@@ -1,7 +1,5 @@
 """What `Client.http` is. In python-etcd it is urllib3's PoolManager, whose settings programs change to work around its retries."""
 
-from __future__ import annotations
-
 from collections import UserDict
 from typing import Any, NoReturn
 

@@ -1,7 +1,5 @@
 """What a call about keys returns."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from datetime import datetime
 from itertools import repeat

@@ -7,8 +7,6 @@ The events of a v3 transaction share one index. The thread that got the first ge
 noted as the last step of a call, so an interrupt skips none.
 """
 
-from __future__ import annotations
-
 import threading
 import time
 from collections import OrderedDict

@@ -3,19 +3,14 @@
 They are those of the store that the client uses: v2 and v3 each have their own.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal, Self
 
 from ... import RoleNotFound
 from . import _parameters
 from ._errors import EtcdException, EtcdInsufficientPermissions, EtcdKeyNotFound
 from .client import Client
-
-if TYPE_CHECKING:
-    from typing_extensions import Self
 
 _ACCESSES: dict[str, Literal["read", "write"]] = {"R": "read", "W": "write"}
 

@@ -1,7 +1,5 @@
 """The client of python-etcd."""
 
-from __future__ import annotations
-
 import json
 import logging
 from collections.abc import Callable, Iterator, Sequence

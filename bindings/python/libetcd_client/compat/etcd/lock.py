@@ -1,11 +1,9 @@
 """The lock of python-etcd: a directory in which each contender appends a key with its UUID. The first key holds the lock."""
 
-from __future__ import annotations
-
 import time
 import uuid
 from contextlib import suppress
-from typing import TYPE_CHECKING
+from typing import Self
 
 from ... import Context, DeadlineExceeded, Error
 from . import _parameters
@@ -19,9 +17,6 @@ from ._errors import (
     may_have_happened,
 )
 from .client import Client
-
-if TYPE_CHECKING:
-    from typing_extensions import Self
 
 _CLEANUP_SECONDS = 5
 _MAX_TRIES = 3  # to add or remove its key, if the answer is lost

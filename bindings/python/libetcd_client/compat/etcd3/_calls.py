@@ -1,7 +1,5 @@
 """What the client's groups of calls have in common."""
 
-from __future__ import annotations
-
 from ... import Client
 from ._errors import Translating
 from ._outages import Outages

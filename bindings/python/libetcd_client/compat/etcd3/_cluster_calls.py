@@ -1,7 +1,5 @@
 """The client's calls for members and maintenance."""
 
-from __future__ import annotations
-
 import shutil
 import tempfile
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Writes a transaction in the form of libetcd_client, and reads its response."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Where the members are and how to reach them, and the settings of libetcd_client for that."""
 
-from __future__ import annotations
-
 import ipaddress
 import os
 import re
@@ -9,13 +7,13 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Optional, Union
+from typing import Any
 from urllib.parse import urlsplit
 
 from ...errors import InvalidArgument
 
-File = Union[str, os.PathLike[str]]
-GrpcOptions = Optional[Union[Mapping[str, Any], Iterable[tuple[str, Any]]]]
+File = str | os.PathLike[str]
+GrpcOptions = Mapping[str, Any] | Iterable[tuple[str, Any]] | None
 
 _LARGEST_GRPC_MESSAGE = 2**31 - 1
 _GRPC_RESOLVER = re.compile(r"^(dns:///|(dns|ipv4|ipv6):(?!\d+(,|$)))")

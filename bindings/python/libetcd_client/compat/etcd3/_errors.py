@@ -1,7 +1,5 @@
 """Turns the errors of libetcd_client into those of python-etcd3."""
 
-from __future__ import annotations
-
 import enum
 import functools
 import importlib

@@ -1,7 +1,5 @@
 """The client's reads, writes and transactions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The client's calls for leases and locks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ... import LeaseNotFound

@@ -4,8 +4,6 @@ python-etcd3 ends every watch at an outage, and programs take that as the sign t
 wait, so those that have seen an outage end as soon as a lease turns out to be lost.
 """
 
-from __future__ import annotations
-
 import threading
 import time
 import weakref

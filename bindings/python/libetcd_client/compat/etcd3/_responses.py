@@ -1,7 +1,5 @@
 """Turns the responses of libetcd_client into those of python-etcd3."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import starmap
 

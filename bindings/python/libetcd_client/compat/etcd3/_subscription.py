@@ -1,7 +1,5 @@
 """One watch of libetcd_client, with the options, responses and errors of python-etcd3."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from functools import partial

@@ -1,7 +1,5 @@
 """The client's calls for watches."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any
 

@@ -1,9 +1,7 @@
 """The clients. Their calls are in _key_calls.py, _watch_calls.py, _lease_calls.py and _cluster_calls.py."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Self
 
 from ... import Client, Txn
 from .._names import warn_of_original
@@ -18,9 +16,6 @@ from ._responses import KVMetadata
 from ._watch_calls import WatchCalls
 from .transactions import Transactions
 from .watch import Watcher
-
-if TYPE_CHECKING:
-    from typing_extensions import Self
 
 __all__ = [
     "Alarm",

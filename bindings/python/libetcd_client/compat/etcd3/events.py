@@ -1,7 +1,5 @@
 """The events of a watch."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ... import Event as Change

@@ -1,7 +1,5 @@
 """What the client raises. A refusal of etcd that has no class here is an RpcError."""
 
-from __future__ import annotations
-
 from typing import Any
 
 

@@ -1,7 +1,5 @@
 """A lease."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from .etcdrpc import LeaseKeepAliveResponse

@@ -1,21 +1,16 @@
 """python-etcd3's lock: one key, whose value names the holder. Any other form would not exclude processes that use the original."""
 
-from __future__ import annotations
-
 import secrets
 import time
 import uuid
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any, Self
 
 from ... import Error, LeaseNotFound, Txn
 from .etcdrpc import LeaseKeepAliveResponse, WatchCreateRequest
 from .exceptions import Etcd3Exception, RevisionCompactedError, RpcError, WatchLost, WatchTimedOut
 from .leases import Lease
 from .transactions import Create, Delete, Get, Put, Value
-
-if TYPE_CHECKING:
-    from typing_extensions import Self
 
 _CLEANUP_SECONDS = 5  # for a client without a timeout, in which a frozen member would hold up Ctrl-C
 _FAILURES = Etcd3Exception, RpcError  # anything else is an interrupt, because a signal handler can raise what it likes

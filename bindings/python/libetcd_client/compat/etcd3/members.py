@@ -1,7 +1,5 @@
 """A member of the cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Any
 

@@ -1,10 +1,8 @@
 """The conditions and operations of a transaction. `client.transactions` has them under short names."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import Any, Union
+from typing import Any
 
 from .etcdrpc import Compare
 from .utils import to_bytes
@@ -112,7 +110,7 @@ class Txn:
     failure: Iterable[Operation] | None = None
 
 
-Operation = Union[Put, Get, Delete, Txn]
+Operation = Put | Get | Delete | Txn
 
 
 class Transactions:

@@ -1,5 +1,6 @@
 """Helpers for keys, leases and watches."""
 
+# `inspect.signature` would otherwise evaluate the names that cannot be imported here without a cycle.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Watches with callbacks."""
 
-from __future__ import annotations
-
 import itertools
 import logging
 import os

@@ -1,7 +1,5 @@
 """wsgi_service.py for asyncio. Its client is made where no loop is running."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

@@ -1,7 +1,5 @@
 """forks.py CASE: children of a process with a client at module level. It prints nothing unless it fails."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import logging
@@ -13,12 +11,9 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
-from typing import TypeVar
 
 from holdings import SETTINGS, TTL, Holdings
 from libetcd_client import AsyncClient, Client, ClusterError, Forked, KVResponse, Locked
-
-E = TypeVar("E", bound=Exception)
 
 client = Client(**SETTINGS)
 forking = multiprocessing.get_context("fork")
@@ -101,7 +96,7 @@ def results_and_errors_leave_a_pool() -> None:
         assert raised(ClusterError, lambda: pool.apply(call_a_closed_port)).endpoints
 
 
-def raised(kind: type[E], function: Callable[[], object]) -> E:
+def raised[E: Exception](kind: type[E], function: Callable[[], object]) -> E:
     try:
         function()
     except kind as error:

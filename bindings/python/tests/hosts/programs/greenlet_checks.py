@@ -1,7 +1,5 @@
 """Waits under a scheduler that has one thread. A wait that blocks the thread hangs, so each name is printed before its check."""
 
-from __future__ import annotations
-
 import logging
 import os
 import signal

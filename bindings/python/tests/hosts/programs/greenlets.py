@@ -1,7 +1,5 @@
 """greenlets.py gevent|eventlet before|after|never: runs greenlet_checks.py, and patches before or after the package's import."""
 
-from __future__ import annotations
-
 import sys
 import warnings
 from importlib import import_module

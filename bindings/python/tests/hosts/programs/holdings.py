@@ -1,7 +1,5 @@
 """All that a parent can hold when it forks."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Callable

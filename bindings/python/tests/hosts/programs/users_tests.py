@@ -1,7 +1,5 @@
 """A user's tests, which test_fixtures.py runs in this order. Some check what the one before has left."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """A service for `gunicorn --preload`, with the hooks of gunicorn_hooks.py."""
 
-from __future__ import annotations
-
 import json
 import os
 import threading

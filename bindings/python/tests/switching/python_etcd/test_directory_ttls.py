@@ -1,7 +1,5 @@
 """The TTL of a directory. Where v3 cannot keep a TTL, the write raises and changes nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

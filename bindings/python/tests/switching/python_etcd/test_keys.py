@@ -2,7 +2,7 @@
 
 import pickle
 import sys
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 import pytest
 from libetcd_client import Client
@@ -142,9 +142,9 @@ def test_a_refusal_has_the_text_and_the_document_of_etcd(side):
 
 def test_a_ttl_is_reported_and_refreshed(side):
     written = side.client.write(side.key, "a", ttl="600")
-    expiration = datetime.fromisoformat(written.expiration[:19]).replace(tzinfo=timezone.utc)
+    expiration = datetime.fromisoformat(written.expiration[:19]).replace(tzinfo=UTC)
     assert 540 < written.ttl <= 601
-    assert timedelta(seconds=540) < expiration - datetime.now(timezone.utc) < timedelta(seconds=602)
+    assert timedelta(seconds=540) < expiration - datetime.now(UTC) < timedelta(seconds=602)
     assert side.client.refresh(side.key, 6000, prevValue="a").ttl > 5000
     assert side.client.read(side.key).value == "a"
 

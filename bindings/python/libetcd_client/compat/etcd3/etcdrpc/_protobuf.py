@@ -1,7 +1,5 @@
 """The methods of protobuf's messages and enumerations that programs call on etcd's."""
 
-from __future__ import annotations
-
 
 class Message:
     """As in protobuf, a part that is absent reads as an empty one."""

@@ -1,7 +1,5 @@
 """A key-value, and a change of one."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from ._protobuf import Enumeration, Message

@@ -1,7 +1,5 @@
 """The responses that the client returns, and the constants that its arguments take."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from ._protobuf import Enumeration, Message
