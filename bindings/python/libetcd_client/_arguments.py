@@ -132,7 +132,8 @@ def index(name: str, number: int) -> int:
 def milliseconds(name: str, seconds: Seconds) -> int:
     """Rounded up: nothing ends sooner than it was asked for."""
     if isinstance(seconds, timedelta):
-        return -(seconds // timedelta(milliseconds=-1))
+        # The arithmetic of timedelta imports a module, which fails in a __del__ at exit.
+        return (seconds.days * 86400 + seconds.seconds) * 1000 + math.ceil(seconds.microseconds / 1000)
     if isinstance(seconds, (bool, complex)) or not isinstance(seconds, numbers.Number):
         raise _wrong_type(name, "a number of seconds", seconds)
     try:

@@ -2,7 +2,7 @@
 
 import struct
 from collections.abc import Callable
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime
 from typing import Any
 
 from ._handle import Handle
@@ -18,7 +18,6 @@ _ABSENT = -1
 _IS_DIR = 1
 _HAS_EXPIRATION = 2
 _IS_TTL_GUESSED = 4
-_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
 def unpack[N](response: Handle, make: MakeNode[N]) -> dict[str, Any]:
@@ -44,7 +43,7 @@ def unpack[N](response: Handle, make: MakeNode[N]) -> dict[str, Any]:
         if not (flags or child_count):
             nodes.append(make(key, value, False, created, modified, ttl, None, (), False))
             continue
-        expiration = _EPOCH + timedelta(0, seconds, nanoseconds // 1000) if flags & _HAS_EXPIRATION else None
+        expiration = _time_of(seconds, nanoseconds) if flags & _HAS_EXPIRATION else None
         children = tuple(nodes[first_child : first_child + child_count])
         nodes.append(make(key, value, flags & _IS_DIR != 0, created, modified, ttl, expiration, children, flags & _IS_TTL_GUESSED != 0))
     return {
@@ -56,3 +55,8 @@ def unpack[N](response: Handle, make: MakeNode[N]) -> dict[str, Any]:
         "more_follow": more_follow != 0,
         "was_resent": was_resent != 0,
     }
+
+
+def _time_of(seconds: int, nanoseconds: int) -> datetime:
+    """It makes no timedelta, because that imports a module, which fails in a __del__ at exit."""
+    return datetime.fromtimestamp(seconds, UTC).replace(microsecond=nanoseconds // 1000)

@@ -6,6 +6,7 @@ from urllib.parse import urlsplit
 
 PROGRAM = """
 import sys
+from datetime import timedelta
 from libetcd_client.compat import etcd, etcd3
 
 class Service:
@@ -13,6 +14,7 @@ class Service:
         self.keys, self.kv = etcd.Client(port=port), etcd3.client("127.0.0.1", port)
         self.locks = etcd.Lock(self.keys, "job"), self.kv.lock("job", 600)
         self.lease = self.kv.lease(600)
+        self.timeout = timedelta(minutes=1)
         self.kv.put("/registered", "", self.lease)
         self.locks[0].acquire(lock_ttl=None), self.locks[1].acquire()
 
@@ -22,6 +24,7 @@ class Service:
         for lock in self.locks:
             lock.release()
         self.lease.revoke()
+        self.kv.native.kv.get("/registered", timeout=self.timeout)
 
 service = Service(int(sys.argv[1]))
 """

@@ -2,10 +2,12 @@
 
 from contextlib import contextmanager, nullcontext, suppress
 from types import SimpleNamespace
+from unittest.mock import DEFAULT, Mock
 
 import pytest
 from libetcd_client import ClusterError, Code, DeadlineExceeded, EndpointError, Outcome
 from libetcd_client.compat.etcd import _connection, _hosts
+from libetcd_client.compat.etcd._result import read_result
 
 from .support import PATIENCE, in_background, wait_until
 
@@ -90,12 +92,7 @@ def test_advertised_urls_must_keep_tls_and_name_the_right_machine():
 def test_a_call_waits_through_an_election_if_it_may_reconnect(v3_side, monkeypatch, allow_reconnect):
     v3_side.client.write(v3_side.key, "a")
     client = v3_side.connect(allow_reconnect=allow_reconnect)
-
-    def fail_once(*_, **__):
-        monkeypatch.undo()
-        raise without_leader(ClusterError)
-
-    monkeypatch.setattr(READ, fail_once)
+    monkeypatch.setattr(READ, Mock(wraps=read_result, side_effect=[without_leader(ClusterError), DEFAULT]))
     with nullcontext() if allow_reconnect else pytest.raises(v3_side.etcd.EtcdConnectionFailed):
         assert client.read(v3_side.key).value == "a"
 
