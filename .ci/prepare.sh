@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by the other scripts of this folder, at the top of the tree. It provides the Rust and the Go that CI uses.
+# Sourced by the other scripts of this folder, at the top of the tree. It provides the Rust that CI uses.
 
 while read -r release commit; do
     if [ "$(git rev-parse --is-shallow-repository)" != false ] || ! git cat-file -e "$commit^{commit}"; then
@@ -13,7 +13,6 @@ done <packaging/releases
 export PATH="$HOME/.cargo/bin:$PATH:/usr/local/go/bin"
 scripts/require-cargo
 scripts/require-python
-command -v go >/dev/null || make --no-print-directory tools FOR=test
 
 # Only CI pins Rust, so that a new release of clippy cannot fail an unchanged commit.
 rust=1.100.1
@@ -21,10 +20,6 @@ if [[ $(rustc --version) != "rustc $rust "* ]] || ! cargo clippy --version >/dev
     rustup toolchain install "$rust" --no-self-update --profile minimal --component clippy,rustfmt
     export RUSTUP_TOOLCHAIN=$rust
 fi
-
-go_root=$(scripts/current-go)
-export PATH="$go_root/bin:$PATH"
-unset GOROOT
 
 # These would narrow the run.
 unset TIER ETCD_TEST_SERVER ETCD_TEST_ENDPOINTS ETCD_TEST_ONLY ETCD_FAULT_ONLY

@@ -6,16 +6,9 @@ use_stage() {
     export PKG_CONFIG_PATH=$1/lib/pkgconfig LD_LIBRARY_PATH=$1/lib ETCD_CLIENT_LIBRARY=$1/lib/libetcd_client.so.0
     # Go's cache notices neither another answer of pkg-config nor a changed header, but it does notice these flags.
     CGO_CPPFLAGS="${CGO_CPPFLAGS:-} -DSTAGE_$(sha256sum "$1/include/etcd_client.h" | sha256sum | cut -c 1-16)"
-    # shellcheck disable=SC2089 # the quotes are for Go
-    if [[ $1 == *' '* ]]; then
-        # Debian 12's Go splits pkg-config's answer at an escaped space too.
-        CGO_CPPFLAGS+=" \"-I$1/include\""
-        export GOFLAGS="${GOFLAGS:-} -tags=nopkgconfig" CGO_LDFLAGS="\"-L$1/lib\""
-    fi
     # Optimising the glue of cgo would take longer than the tests do.
     export CGO_CFLAGS=${CGO_CFLAGS:--O0}
     # No module is needed but the one here, and no other Go. The sources stay as they are.
-    # shellcheck disable=SC2090
     export CGO_CPPFLAGS GOTOOLCHAIN=local GOPROXY=off PYTHONDONTWRITEBYTECODE=1
 }
 

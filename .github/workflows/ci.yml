@@ -31,6 +31,10 @@ jobs:
         with:
           fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: bindings/go/go.mod
+          cache: false
       - name: Keep the crates, the etcd servers and Go's builds
         uses: actions/cache@v4
         with:

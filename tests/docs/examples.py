@@ -68,7 +68,7 @@ def build_go(folders: list[Path], directory: Path) -> list[str]:
         (module / folder.name).mkdir(parents=True)
         shutil.copy(folder / "main.go", module / folder.name)
     requirement = f'require example.org/etcd v0.0.0\nreplace example.org/etcd => "{ROOT}/bindings/go"\n'
-    (module / "go.mod").write_text(f"module examples\ngo 1.19\n{requirement}")
+    (module / "go.mod").write_text(f"module examples\ngo 1.27\n{requirement}")
     # Without debugging information the linker is faster.
     return build(["env", "-C", str(module), "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", f"{directory}/go/", "./..."])
 

@@ -130,19 +130,19 @@ func measure(arguments arguments, url, name string, goroutines int, seconds floa
 		callers[number] = callerOf(number)
 	}
 	for turns := turnsOf(arguments, seconds); turns.next(); {
-		var phase int32
+		var phase atomic.Int32
 		var wait sync.WaitGroup
 		work := func(number int) {
 			defer wait.Done()
 			caller := callers[number]
-			for ; atomic.LoadInt32(&phase) != resting; caller.calls++ {
+			for ; phase.Load() != resting; caller.calls++ {
 				begin := time.Now()
 				right := caller.call(eventOf(caller.calls))
 				duration := time.Since(begin)
 				if !right {
 					tallies[number].errors++
 				} else {
-					turns.countSuccess(&tallies[number], atomic.LoadInt32(&phase), duration)
+					turns.countSuccess(&tallies[number], phase.Load(), duration)
 				}
 			}
 		}
@@ -152,11 +152,11 @@ func measure(arguments arguments, url, name string, goroutines int, seconds floa
 		}
 		time.Sleep(time.Duration(turns.warm * 1e9))
 		start := turns.startMeasuring()
-		atomic.StoreInt32(&phase, measuring)
+		phase.Store(measuring)
 		time.Sleep(time.Duration(turns.seconds * 1e9))
-		atomic.StoreInt32(&phase, measured)
+		phase.Store(measured)
 		turns.stopMeasuring(start)
-		atomic.StoreInt32(&phase, resting)
+		phase.Store(resting)
 		wait.Wait()
 		turns.print(tallies)
 	}
@@ -164,7 +164,7 @@ func measure(arguments arguments, url, name string, goroutines int, seconds floa
 
 func makeCalls(caller *caller, calls uint64, eventOf func(uint64) uint64, server int) {
 	errors, serverUs, begin := 0, processorUsOf(server), time.Now()
-	for call := uint64(0); call < calls; call++ {
+	for call := range calls {
 		if !caller.call(eventOf(call)) {
 			errors++
 		}

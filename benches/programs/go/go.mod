@@ -1,6 +1,6 @@
 module libetcd_client/benches
 
-go 1.26.0
+go 1.27
 
 require (
 	example.org/etcd v0.0.0

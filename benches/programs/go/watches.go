@@ -22,7 +22,7 @@ func waitForDescriptors(count int) {
 
 func idle(keys client.KeysAPI, count int) {
 	resident, descriptors := status("VmRSS"), descriptorsNow()
-	for i := 0; i < count; i++ {
+	for i := range count {
 		watcher := keys.Watcher("/bench/idle/"+strconv.Itoa(i), nil)
 		go func() { _, _ = watcher.Next(context.Background()) }()
 		if i%500 == 499 {
@@ -43,7 +43,7 @@ func follow(keys client.KeysAPI, events, burst, after uint64, key string) {
 	watcher := keys.Watcher(key, &client.WatcherOptions{AfterIndex: after})
 	following, begin, last := time.Duration(0), time.Now(), uint64(0)
 	before := usageNow()
-	for i := uint64(0); i < events; i++ {
+	for i := range events {
 		response, err := watcher.Next(context.Background())
 		if err != nil {
 			panic(err)
@@ -66,15 +66,15 @@ func follow(keys client.KeysAPI, events, burst, after uint64, key string) {
 }
 
 func fanOut(keys client.KeysAPI, count, events int, key, setKey string, after uint64) {
-	var heard int64
+	var heard atomic.Int64
 	var durations histogram
 	descriptors := descriptorsNow()
-	for i := 0; i < count; i++ {
+	for range count {
 		watcher := keys.Watcher(key, &client.WatcherOptions{AfterIndex: after})
 		go func() {
 			for {
 				if _, err := watcher.Next(context.Background()); err == nil {
-					atomic.AddInt64(&heard, 1)
+					heard.Add(1)
 				}
 			}
 		}()
@@ -87,12 +87,12 @@ func fanOut(keys client.KeysAPI, count, events int, key, setKey string, after ui
 		if event == 1 {
 			before = usageNow()
 		}
-		atomic.StoreInt64(&heard, 0)
+		heard.Store(0)
 		begin := time.Now()
 		if _, err := keys.Set(context.Background(), setKey, "event", nil); err != nil {
 			panic(err)
 		}
-		for atomic.LoadInt64(&heard) < int64(count) {
+		for heard.Load() < int64(count) {
 			time.Sleep(100 * time.Microsecond)
 		}
 		if event > 0 {

@@ -73,7 +73,6 @@ func TestErrorsOfTheNetworkKeepTheirTypes(t *testing.T) {
 
 func TestTheErrorOfADialerIsKept(t *testing.T) {
 	for _, own := range []error{errors.New("no tunnel"), errors.New("two\nlines"), errors.New(strings.Repeat("long ", 1000))} {
-		own := own
 		transport := &http.Transport{DialContext: func(context.Context, string, string) (net.Conn, error) { return nil, own }}
 		c := clientWith(t, Config{Endpoints: []string{closedEndpoint(t)}, Transport: transport})
 		if _, err := c.GetVersion(testContext(t)); !errors.Is(err, own) {

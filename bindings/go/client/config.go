@@ -2,6 +2,8 @@ package client
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -80,19 +82,18 @@ func (cfg Config) settings(redirects redirectLimit) (etcd.Config, error) {
 
 // The settings are used again after New, when the program may have changed its slices and maps.
 func detached(settings etcd.Config) etcd.Config {
-	settings.Endpoints = copySlice(settings.Endpoints)
-	settings.CAPEM, settings.CertPEM, settings.KeyPEM = copySlice(settings.CAPEM), copySlice(settings.CertPEM), copySlice(settings.KeyPEM)
+	settings.Endpoints = slices.Clone(settings.Endpoints)
+	settings.CAPEM = slices.Clone(settings.CAPEM)
+	settings.CertPEM = slices.Clone(settings.CertPEM)
+	settings.KeyPEM = slices.Clone(settings.KeyPEM)
 	settings.Headers, settings.Settings = copyMap(settings.Headers), copyMap(settings.Settings)
 	return settings
 }
 
-func copySlice[T any](items []T) []T { return append(items[:0:0], items...) }
-
+// Unlike maps.Clone, it never returns nil, so the copy can be written to.
 func copyMap(pairs map[string]string) map[string]string {
 	copied := map[string]string{}
-	for name, value := range pairs {
-		copied[name] = value
-	}
+	maps.Copy(copied, pairs)
 	return copied
 }
 

@@ -52,7 +52,7 @@ func TestAWatcherForEachEventExhaustsNothing(t *testing.T) {
 	before := descriptors(t)
 	keys := keysAt(t, endpoint, 3)
 	index := set(t, keys, "/key")
-	for i := 0; i < 200; i++ {
+	for i := range 200 {
 		// Most of them give up, because etcd takes 100 ms to deliver an event of the past.
 		wait := time.Millisecond
 		if i%50 == 0 {
@@ -76,7 +76,7 @@ func TestAClientForEachCallExhaustsNothing(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(-1))
 	before, each := descriptors(t), 0
 	const clients = 8 * clientsBetweenCollections
-	for i := 0; i < clients; i++ {
+	for i := range clients {
 		c, err := New(Config{Endpoints: []string{endpoint}, Transport: &http.Transport{}})
 		check(t, err)
 		_, err = c.GetVersion(testContext(t))
@@ -95,7 +95,7 @@ func TestSharedConnectionsEndWithTheirLastClient(t *testing.T) {
 	}
 	endpoint := etcdtest.Start(t).Endpoint()
 	before := descriptors(t)
-	for i := 0; i < 5; i++ {
+	for range 5 {
 		set(t, keysAt(t, endpoint, 0), "/key")
 	}
 	check(t, keysAt(t, endpoint, 0).(*keysAPI).client.Sync(testContext(t)))

@@ -55,8 +55,7 @@ func namesFile(settings etcd.Config) bool {
 
 // Writes the exported fields of a struct. What a field points to may be in use, so only its address counts.
 func writeFields(digest io.Writer, fields reflect.Value) {
-	for i := 0; i < fields.NumField(); i++ {
-		field := fields.Field(i)
+	for _, field := range fields.Fields() {
 		switch {
 		case !field.CanInterface():
 		case field.Kind() == reflect.Func:

@@ -26,7 +26,7 @@ func findRedirectLimit(check CheckRedirectFunc) redirectLimit {
 	if check == nil {
 		check = DefaultCheckRedirect
 	}
-	for allowed := 0; allowed < mostRedirects; allowed++ {
+	for allowed := range mostRedirects {
 		if err := check(allowed + 1); err != nil {
 			return redirectLimit{allowed, err}
 		}

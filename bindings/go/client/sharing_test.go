@@ -37,7 +37,7 @@ func TestEqualClientsShareConnections(t *testing.T) {
 	for _, endpoint := range []string{serveValue(t, "value"), startWithKey(t)} {
 		for _, transport := range []CancelableTransport{nil, &http.Transport{TLSClientConfig: &tls.Config{Time: time.Now}}} {
 			f := startFront(t, endpoint)
-			for i := 0; i < 40; i++ {
+			for range 40 {
 				wantValue(t, clientWith(t, Config{Endpoints: []string{f.url}, Transport: transport}), "value")
 			}
 			if count := f.accepted.Load(); count > 30 {
@@ -122,7 +122,7 @@ func TestTheProtocolStaysEachClientsOwn(t *testing.T) {
 
 func TestANewClientAcceptsANewClusterAtTheSameAddress(t *testing.T) {
 	f := startFront(t, "")
-	for i := 0; i < 2; i++ {
+	for range 2 {
 		f.turnTo(startWithKey(t))
 		c := clientWith(t, Config{Endpoints: []string{f.url}})
 		wantValue(t, c, "value")
@@ -141,7 +141,7 @@ func TestAProbeWithoutAnAnswerDoesNotUseUpTheCall(t *testing.T) {
 	}))
 	defer server.Close()
 	defer server.CloseClientConnections()
-	for i := 0; i < 2; i++ {
+	for range 2 {
 		wantValue(t, clientWith(t, Config{Endpoints: []string{server.URL}}), "value")
 	}
 }
@@ -192,7 +192,7 @@ func TestAClientThatSharedWatchesAndReadsOnOneMember(t *testing.T) {
 	config := Config{Endpoints: []string{serveMember(t, "a"), serveMember(t, "b"), serveMember(t, "c")}}
 	config.Adjust = func(settings *etcd.Config) { settings.Protocol = 2 }
 	clientWith(t, config)
-	for i := 0; i < 20; i++ {
+	for range 20 {
 		c := clientWith(t, config)
 		before, err := NewKeysAPI(c).Get(testContext(t), "/key", nil)
 		check(t, err)

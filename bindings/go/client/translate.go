@@ -104,8 +104,8 @@ func (c *cluster) clusterError(failure *etcd.Error) *ClusterError {
 
 // Programs search for Go's text of an errno, such as "connection refused", so that goes in front of the message.
 func withSystemText(failure *etcd.Error) *etcd.Error {
-	var number syscall.Errno
-	if !errors.As(failure, &number) {
+	number, ok := errors.AsType[syscall.Errno](failure)
+	if !ok {
 		return failure
 	}
 	copied := *failure

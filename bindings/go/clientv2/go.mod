@@ -1,6 +1,6 @@
 module go.etcd.io/etcd/client/v2
 
-go 1.19
+go 1.27
 
 require example.org/etcd v0.0.0
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -18,7 +19,7 @@ func TestV3UsersAndRoles(t *testing.T) {
 	name := fmt.Sprint("go-", time.Now().UnixNano())
 	wantEqual(t, try(client.AuthStatus(ctx)).ok(t), false)
 	wantError(t, client.RoleAdd(ctx, name), nil)
-	wantEqual(t, listed(try(client.RoleList(ctx)).ok(t), name), true)
+	wantEqual(t, slices.Contains(try(client.RoleList(ctx)).ok(t), name), true)
 	for _, end := range []string{"", "b"} {
 		wantError(t, client.RoleGrantPermission(ctx, name, "a\x00", end, etcd.PermWrite), nil)
 		wantEqual(t, try(client.RolePermissions(ctx, name)).ok(t), []etcd.Permission{{Key: "a\x00", RangeEnd: end, Type: etcd.PermWrite}})
@@ -30,7 +31,7 @@ func TestV3UsersAndRoles(t *testing.T) {
 
 	wantError(t, client.UserAddWithoutPassword(ctx, name), nil)
 	wantError(t, client.UserAdd(ctx, name, "secret"), etcd.UserExists)
-	wantEqual(t, listed(try(client.UserList(ctx)).ok(t), name), true)
+	wantEqual(t, slices.Contains(try(client.UserList(ctx)).ok(t), name), true)
 	wantError(t, client.UserGrantRole(ctx, name, name), nil)
 	wantEqual(t, try(client.UserRoles(ctx, name)).ok(t), []string{name})
 	wantError(t, client.UserRevokeRole(ctx, name, name), nil)

@@ -76,7 +76,7 @@ func borrow(text string) *C.char {
 	if text == "" {
 		return nil
 	}
-	return *(**C.char)(unsafe.Pointer(&text)) // unsafe.StringData needs Go 1.20
+	return (*C.char)(unsafe.Pointer(unsafe.StringData(text)))
 }
 
 func size(text string) C.size_t { return C.size_t(len(text)) }

@@ -119,19 +119,18 @@ func blockUntil(ctx context.Context, call func(cContext, cError) C.etcd_status) 
 	return explainCancellation(ctx, failure(status, cErr))
 }
 
-// Runs action in a goroutine when ctx ends. Once forget has returned, action is not running and never will. after_context.go
-// replaces it.
-var afterContext = func(ctx context.Context, action func()) (forget func()) {
-	forgotten := make(chan struct{})
-	go func() {
-		select {
-		case <-ctx.Done():
-			action()
-			<-forgotten
-		case <-forgotten:
+// Runs action in a goroutine when ctx ends. Once forget has returned, action is not running and never will.
+func afterContext(ctx context.Context, action func()) (forget func()) {
+	finished := make(chan struct{})
+	stop := context.AfterFunc(ctx, func() {
+		defer close(finished)
+		action()
+	})
+	return func() {
+		if !stop() {
+			<-finished
 		}
-	}()
-	return func() { forgotten <- struct{}{} }
+	}
 }
 
 // Gives up the turn while it waits.

@@ -4,6 +4,7 @@ package etcd
 
 import (
 	"math"
+	"slices"
 	"sync"
 )
 
@@ -32,7 +33,7 @@ func (d *dialErrors) add(err error) int32 {
 	for i, known := range d.latest {
 		if known.text == added.text {
 			added.code = known.code
-			d.latest = append(d.latest[:i], d.latest[i+1:]...)
+			d.latest = slices.Delete(d.latest, i, i+1)
 			break
 		}
 	}

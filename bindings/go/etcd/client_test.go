@@ -18,7 +18,7 @@ import (
 func TestManyGoroutinesShareAClient(t *testing.T) {
 	client, dir, ctx := testClient(t), testKey(t), testContext(t)
 	var group sync.WaitGroup
-	for i := 0; i < 100; i++ {
+	for i := range 100 {
 		group.Add(1)
 		go func(key, value string) {
 			defer group.Done()
@@ -40,14 +40,12 @@ func TestACallThatWaitsTakesNoThread(t *testing.T) {
 	threads := func() int { return pprof.Lookup("threadcreate").Count() }
 	before := threads()
 	var group sync.WaitGroup
-	for i := 0; i < 50; i++ {
-		group.Add(1)
-		go func() {
-			defer group.Done()
+	for range 50 {
+		group.Go(func() {
 			client.Get(ctx, "/a", nil)
-		}()
+		})
 	}
-	for i := 0; i < 50; i++ {
+	for range 50 {
 		<-connections // so that all of them wait
 	}
 	if more := threads() - before; more > 20 {
@@ -120,9 +118,9 @@ func TestWhatTheLibraryGivesIsFreed(t *testing.T) {
 	// What is never freed makes every round grow; Go's own heap, some of them.
 	const rounds, count, limit = 4, 300, 15 << 20 // of 30 MB in each
 	var grown []int
-	for i := 0; i < rounds; i++ {
+	for i := range rounds {
 		before := residentBytes(t)
-		for i := 0; i < count; i++ {
+		for range count {
 			must[*etcd.Response](t)(client.Get(ctx, key, nil))
 			// The cause has the whole value.
 			if _, err := client.Set(ctx, key, "", &etcd.SetOptions{PrevValue: "other"}); !errors.Is(err, etcd.CompareFailed) {

@@ -78,7 +78,6 @@ func TestV3ALaterCloseWaitsForTheFirst(t *testing.T) {
 		"SessionAfterClient":      {closeClient, closeSession, hasLockEnded, etcd.ErrClosed, 0},
 		"RegistrationAfterClient": {closeClient, closeRegistration, hasLockEnded, etcd.ErrClosed, 0},
 	} {
-		test := test
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			config, ctx, way := v3Config(t), testContext(t), &stallingWay{resumed: make(chan struct{})}

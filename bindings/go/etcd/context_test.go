@@ -77,7 +77,7 @@ func TestAContextThatHasEndedSendsNothing(t *testing.T) {
 	cancel()
 	expired, cancel := context.WithTimeout(context.Background(), -time.Second)
 	defer cancel()
-	for i := 0; i < 100; i++ { // what is cancelled a moment after it began is sent now and then
+	for i := range 100 { // what is cancelled a moment after it began is sent now and then
 		ctx := []context.Context{canceled, expired}[i%2]
 		_, err := client.Set(ctx, key, "1", nil)
 		var failure *etcd.Error
@@ -95,7 +95,7 @@ func TestTheTimeOfADeadlineIsDividedAmongEndpoints(t *testing.T) {
 	url, _ := silentServer(t)
 	client := clientOf(t, append(strings.Split(os.Getenv("ETCD_ENDPOINTS"), ","), url)...)
 	key := testKey(t)
-	for i := 0; i < 4; i++ { // each begins with one or the other
+	for range 4 { // each begins with one or the other
 		ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 		if _, err := client.Set(ctx, key, "1", nil); err != nil {
 			t.Error(err)
@@ -110,17 +110,15 @@ func TestCallsLeaveNoGoroutineBehind(t *testing.T) {
 	before := runtime.NumGoroutine()
 	ctx, cancel := context.WithCancel(context.Background())
 	var group sync.WaitGroup
-	for i := 0; i < 50; i++ {
-		group.Add(1)
-		go func() {
-			defer group.Done()
+	for range 50 {
+		group.Go(func() {
 			client.Get(ctx, "/a", nil)
-		}()
+		})
 	}
 	<-connections
 	cancel()
 	group.Wait()
-	for i := 0; i < 50; i++ {
+	for range 50 {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Millisecond)
 		client.Get(ctx, "/a", nil)
 		cancel()

@@ -142,7 +142,6 @@ func TestTheErrorOfADialerIsThatOfTheEndpoint(t *testing.T) {
 		"the dialer failed: long long":      errors.New(strings.Repeat("long ", 1000)),
 		"neither a connection nor an error": nil,
 	} {
-		err := err
 		client := v2ClientBy(t, func(context.Context, etcd.DialRequest) (net.Conn, bool, error) { return nil, false, err })
 		failure := try(0, setAKey(t, client)).fails(t, etcd.ErrCluster).Endpoints[0]
 		wantError(t, failure, etcd.ErrConnect)

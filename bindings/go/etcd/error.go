@@ -100,8 +100,8 @@ func (e *Error) As(target any) bool {
 }
 
 func isTransient(err error) bool {
-	var failure *Error
-	return errors.As(err, &failure) && failure.Transient
+	failure, ok := errors.AsType[*Error](err)
+	return ok && failure.Transient
 }
 
 // A copy of an error object.
@@ -130,7 +130,7 @@ func copyError(err *C.etcd_error) *Error {
 	} else if C.etcd_error_is_role_not_found(err) {
 		e.also = RoleNotFound
 	}
-	for i := C.size_t(0); i < C.etcd_error_list_len(err); i++ {
+	for i := range C.etcd_error_list_len(err) {
 		e.Endpoints = append(e.Endpoints, copyError(C.etcd_error_list_get(err, i)))
 	}
 	return e

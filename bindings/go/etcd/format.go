@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 )
 
@@ -49,7 +50,7 @@ func (config Config) withoutPasswords() Config {
 	config.hideSecretFields()
 	config.Settings = config.Settings.withoutSecrets()
 	config.Proxy = withoutLogin(config.Proxy)
-	config.Endpoints = append([]string(nil), config.Endpoints...)
+	config.Endpoints = slices.Clone(config.Endpoints)
 	for i, endpoint := range config.Endpoints {
 		config.Endpoints[i] = withoutLogin(endpoint)
 	}
@@ -66,14 +67,13 @@ func (config Config) MarshalJSON() ([]byte, error) {
 // String gives the fields that are set, without passwords and the text of certificates and keys.
 func (config Config) String() string {
 	var fields []string
-	all := reflect.ValueOf(config.withoutPasswords())
-	for i := 0; i < all.NumField(); i++ {
-		value := all.Field(i).Interface()
-		if _, isPEM := value.([]byte); isPEM || all.Field(i).Kind() == reflect.Func {
+	for about, field := range reflect.ValueOf(config.withoutPasswords()).Fields() {
+		value := field.Interface()
+		if _, isPEM := value.([]byte); isPEM || field.Kind() == reflect.Func {
 			value = hidden // also a certificate, because its file may contain the key
 		}
-		if !all.Field(i).IsZero() {
-			fields = append(fields, fmt.Sprintf("%s:%v", all.Type().Field(i).Name, value))
+		if !field.IsZero() {
+			fields = append(fields, fmt.Sprintf("%s:%v", about.Name, value))
 		}
 	}
 	return "{" + strings.Join(fields, " ") + "}"

@@ -56,7 +56,7 @@ func TestTheGuideHasEverySetting(t *testing.T) {
 	}
 	page := string(try(os.ReadFile("../../../docs/guide/settings.md")).ok(t))
 	names := strings.Join(regexp.MustCompile("Go: `[^<|]*").FindAllString(page, -1), "")
-	for _, field := range reflect.VisibleFields(reflect.TypeOf(etcd.Config{})) {
+	for _, field := range reflect.VisibleFields(reflect.TypeFor[etcd.Config]()) {
 		if !strings.Contains(names, "`"+field.Name+"`") {
 			t.Errorf("docs/guide/settings.md lacks %s: run make generate", field.Name)
 		}

@@ -58,7 +58,7 @@ func TestEveryFunctionOfTheHeaderIsCalledOrHasAReason(t *testing.T) {
 	}
 	covered := functionsIn(string(sources), `// \S.*`) // indented comments are the C of cgo
 	for _, names := range notCalled {
-		for _, name := range strings.Fields(names) {
+		for name := range strings.FieldsSeq(names) {
 			if covered[name] || !declared[name] {
 				t.Errorf("etcd_%s is called or does not exist: remove it from notCalled", name)
 			}

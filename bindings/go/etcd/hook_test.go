@@ -58,7 +58,7 @@ func TestV3AHookHasTheGoroutineAndContextOfItsCaller(t *testing.T) {
 	})
 	ctx := testContext(t)
 	var results []<-chan error
-	for i := 0; i < goroutines; i++ {
+	for range goroutines {
 		results = append(results, inBackground(func() (err error) {
 			ctx := context.WithValue(ctx, spanKey{}, goroutineID())
 			for round := 0; round < rounds && err == nil; round++ {
@@ -146,7 +146,7 @@ func TestV3HooksThatWaitHoldUpNoOtherCall(t *testing.T) {
 	client = try(etcd.New(config)).ok(t)
 	ctx := testContext(t)
 	var calls []<-chan error
-	for i := 0; i < count; i++ {
+	for range count {
 		calls = append(calls, inBackground(func() error { return try(client.KV().Get(ctx, "a")).err }))
 	}
 	for _, result := range calls {

@@ -1,9 +1,6 @@
-//go:build go1.23
-
 package etcd_test
 
 import (
-	"iter"
 	"testing"
 
 	"example.org/etcd/etcd"
@@ -12,7 +9,7 @@ import (
 func TestV3AScanIsAnIterator(t *testing.T) {
 	client, ctx := v3Client(t), testContext(t)
 	putKeys(t, client, "a", "b", "c")
-	var scan iter.Seq2[*etcd.KeyValue, error] = client.KV().Scan(ctx, "", etcd.WithPrefix())
+	scan := client.KV().Scan(ctx, "", etcd.WithPrefix())
 	keys := ""
 	for _, last := range []string{"b", "none"} {
 		for kv, err := range scan {

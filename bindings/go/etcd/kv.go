@@ -3,7 +3,10 @@ package etcd
 // #include <etcd_client.h>
 import "C"
 
-import "context"
+import (
+	"context"
+	"iter"
+)
 
 // KV is the v3 API. Keys and values may contain any byte.
 type KV struct{ client *Client }
@@ -54,26 +57,26 @@ func (kv KV) Compact(ctx context.Context, revision int64, physical bool) error {
 	})
 }
 
-// Scan returns an iterator (an iter.Seq2) over the key-values that Get would return. It reads a range of any size page by page,
+// Scan returns an iterator over the key-values that Get would return. It reads a range of any size page by page,
 // at one revision. An error is the last item.
-func (kv KV) Scan(ctx context.Context, key string, options ...OpOption) func(yield func(*KeyValue, error) bool) {
+func (kv KV) Scan(ctx context.Context, key string, options ...OpOption) iter.Seq2[*KeyValue, error] {
 	return func(yield func(*KeyValue, error) bool) {
-		kv.Pages(ctx, key, 0, options...)(func(page *KVResponse, err error) bool {
+		for page, err := range kv.Pages(ctx, key, 0, options...) {
 			if err != nil {
-				return yield(nil, err)
+				yield(nil, err)
+				return
 			}
 			for _, item := range page.Kvs {
 				if !yield(item, nil) {
-					return false
+					return
 				}
 			}
-			return true
-		})
+		}
 	}
 }
 
 // Pages is like Scan, but yields pages of at most pageLen keys; 0 lets the library choose.
-func (kv KV) Pages(ctx context.Context, key string, pageLen int, options ...OpOption) func(yield func(*KVResponse, error) bool) {
+func (kv KV) Pages(ctx context.Context, key string, pageLen int, options ...OpOption) iter.Seq2[*KVResponse, error] {
 	return func(yield func(*KVResponse, error) bool) {
 		var a arguments
 		defer a.free()

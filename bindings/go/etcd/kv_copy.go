@@ -87,7 +87,7 @@ func copyKVResponse(c *C.etcd_kv_response) *KVResponse {
 			response.Kvs[start+i] = new(KeyValue).fill(&group.kvs[i])
 		}
 	}
-	for i := C.size_t(0); i < fields.part_count; i++ {
+	for i := range fields.part_count {
 		response.Responses = append(response.Responses, copyKVResponse(C.etcd_kv_response_part(c, i)))
 	}
 	return response

@@ -6,7 +6,7 @@ import "C"
 
 import (
 	"context"
-	"sort"
+	"slices"
 	"unsafe"
 )
 
@@ -72,7 +72,7 @@ func sortedPairs(pairs map[string]string) (keys, values []string) {
 	for key := range pairs {
 		keys = append(keys, key)
 	}
-	sort.Strings(keys)
+	slices.Sort(keys)
 	for i, key := range keys {
 		values[i] = pairs[key]
 	}

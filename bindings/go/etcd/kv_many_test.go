@@ -14,7 +14,7 @@ import (
 // Sorted keys, and a map in which each is its own value.
 func numberedKeys(count int) (keys []string, values map[string]string) {
 	values = map[string]string{}
-	for i := 0; i < count; i++ {
+	for i := range count {
 		keys = append(keys, fmt.Sprintf("key/%05d", i))
 		values[keys[i]] = keys[i]
 	}

@@ -24,7 +24,7 @@ func TestEveryKindOfEndReachesEveryRequest(t *testing.T) {
 		defer cancel()
 		threads := pprof.Lookup("threadcreate").Count()
 		var results []<-chan error
-		for i := 0; i < requests; i++ {
+		for range requests {
 			results = append(results, inBackground(func() error { return try(client.KV().Get(ctx, "a")).err }))
 			receive[struct{}](t, started)
 		}
@@ -56,7 +56,7 @@ func TestV3ARequestWithAnEndedContextSendsNothing(t *testing.T) {
 	putKeys(t, client, "connected")
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
-	for i := 0; i < 20; i++ {
+	for range 20 {
 		wantEqual(t, try(client.KV().Put(ctx, "a", "1")).fails(t, context.Canceled).Outcome, etcd.NotApplied)
 	}
 	wantEqual(t, countKeys(t, client), 1)
@@ -67,7 +67,7 @@ func TestV3EveryKeyOfALongResponseIsCopied(t *testing.T) {
 	client, ctx := v3Client(t), testContext(t)
 	txn := client.KV().Txn(ctx)
 	var want []*etcd.KeyValue
-	for i := 0; i < 35; i++ {
+	for i := range 35 {
 		key, value := fmt.Sprintf("%02d", i), make([]byte, i)
 		txn.Then(etcd.OpPut(key, string(value)))
 		want = append(want, &etcd.KeyValue{Key: []byte(key), Value: value, Version: 1})

@@ -32,7 +32,7 @@ func TestV3GoroutinesCountExactly(t *testing.T) {
 	config.Receipts = "receipts/"
 	client, ctx := clientWith(t, config), testContext(t)
 	var results []<-chan error
-	for i := 0; i < goroutines; i++ {
+	for range goroutines {
 		results = append(results, inBackground(func() (err error) {
 			for round := 0; round < rounds && err == nil; round++ {
 				_, err = client.KV().Update(ctx, "count", increment)

@@ -3,7 +3,10 @@ package etcd
 // #include <etcd_client.h>
 import "C"
 
-import "context"
+import (
+	"context"
+	"slices"
+)
 
 // Op is an operation in a transaction.
 type Op struct {
@@ -45,7 +48,7 @@ func OpTxn(comparisons []Cmp, then, otherwise []Op) Op {
 }
 
 // Operations are built at the commit, by when the caller may have reused the slice.
-func clone(options []OpOption) []OpOption { return append([]OpOption(nil), options...) }
+func clone(options []OpOption) []OpOption { return slices.Clone(options) }
 
 // Txn is an atomic transaction. One goroutine builds it; it can then be committed any number of times.
 type Txn struct {

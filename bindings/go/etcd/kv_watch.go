@@ -5,11 +5,12 @@ package etcd
 import (
 	"context"
 	"errors"
+	"iter"
 )
 
-// All returns an iterator (an iter.Seq2) over the results of Next. It waits through transient errors, such as an outage. Any
+// All returns an iterator over the results of Next. It waits through transient errors, such as an outage. Any
 // other error, the end of ctx among them, is the last item.
-func (w *KVWatcher) All(ctx context.Context) func(yield func(*WatchResponse, error) bool) {
+func (w *KVWatcher) All(ctx context.Context) iter.Seq2[*WatchResponse, error] {
 	return func(yield func(*WatchResponse, error) bool) {
 		for {
 			response, err := w.Next(ctx)

@@ -43,7 +43,7 @@ func TestV3StopEndsNextAndKeepsTheRevision(t *testing.T) {
 	watcher := try(client.KV().Watcher("a", etcd.WithRev(revision))).ok(t)
 	wantEqual(t, try(watcher.Next(ctx)).ok(t).Events[0].Kv.Version, 2)
 	results := make(chan error, 2)
-	for i := 0; i < 2; i++ {
+	for range 2 {
 		go func() { results <- try(watcher.Next(ctx)).err }()
 	}
 	wantError(t, receive[error](t, results), etcd.ErrBusy) // so the other one waits

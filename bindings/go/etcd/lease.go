@@ -66,7 +66,7 @@ func (c *Client) TimeToLive(ctx context.Context, id LeaseID, withKeys bool) (*Le
 	}
 	defer C.etcd_lease_info_free(info)
 	lease := &Lease{ID: id, TTL: duration(C.etcd_lease_info_ttl_ms(info)), GrantedTTL: duration(C.etcd_lease_info_granted_ttl_ms(info))}
-	for i := C.size_t(0); i < C.etcd_lease_info_key_count(info); i++ {
+	for i := range C.etcd_lease_info_key_count(info) {
 		var length C.size_t
 		key := C.etcd_lease_info_key(info, i, &length)
 		lease.Keys = append(lease.Keys, goBytes(key, length))

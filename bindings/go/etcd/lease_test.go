@@ -2,6 +2,7 @@ package etcd_test
 
 import (
 	"context"
+	"slices"
 	"testing"
 	"time"
 
@@ -13,7 +14,7 @@ func TestV3ALeaseWithAChosenID(t *testing.T) {
 	id := etcd.LeaseID(time.Now().UnixNano())
 	wantEqual(t, try(client.GrantWithID(ctx, time.Hour, id)).ok(t).ID, id)
 	wantEqual(t, try(client.KeepAliveOnce(ctx, id)).ok(t).TTL, time.Hour)
-	wantEqual(t, listed(try(client.Leases(ctx)).ok(t), id), true)
+	wantEqual(t, slices.Contains(try(client.Leases(ctx)).ok(t), id), true)
 	wantError(t, client.Revoke(ctx, id), nil)
 	try(client.TimeToLive(ctx, id, false)).fails(t, etcd.LeaseNotFound)
 	try(client.Grant(ctx, 60)).fails(t, etcd.ErrInvalidArgument)

@@ -13,7 +13,7 @@ import (
 func TestV3ALockContextReportsALossBeforeAnotherGoroutineRuns(t *testing.T) {
 	client, ctx := v3Client(t), testContext(t)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-	for i := 0; i < 5; i++ {
+	for range 5 {
 		lock := try(client.Lock(ctx, "job", nil)).ok(t)
 		held, cancel := lock.Context(ctx)
 		defer cancel()
@@ -140,7 +140,7 @@ func TestV3CloseReleasesWhatTheCollectorMustNot(t *testing.T) {
 	try(try(client.NewSession(ctx, 0)).ok(t).Lock(ctx, "b", "")).ok(t)
 	wantError(t, try(client.Register("c", "", 0)).ok(t).Wait(ctx), nil)
 	kept := try(client.Lock(ctx, "d", nil)).ok(t)
-	for i := 0; i < 10; i++ {
+	for range 10 {
 		runtime.GC()
 		wantEqual(t, countKeys(t, observer), 4)
 	}

@@ -153,7 +153,7 @@ func (c *Client) AlarmList(ctx context.Context) ([]Alarm, error) {
 	}
 	defer C.etcd_alarms_free(list)
 	var alarms []Alarm
-	for i := C.size_t(0); i < C.etcd_alarms_len(list); i++ {
+	for i := range C.etcd_alarms_len(list) {
 		alarms = append(alarms, Alarm{C.GoString(C.etcd_alarms_member_id(list, i)), AlarmType(C.etcd_alarms_type(list, i))})
 	}
 	return alarms, nil

@@ -18,7 +18,7 @@ import (
 // Starts the program of README.md that has this text, and returns the lines that it prints.
 func startReadmeProgram(t *testing.T, text, endpoint string) (out, errors <-chan string) {
 	source, program := filepath.Join(t.TempDir(), "main.go"), filepath.Join(t.TempDir(), "program")
-	for _, block := range strings.Split(string(try(os.ReadFile("../README.md")).ok(t)), "```") {
+	for block := range strings.SplitSeq(string(try(os.ReadFile("../README.md")).ok(t)), "```") {
 		if strings.HasPrefix(block, "go\n") && strings.Contains(block, text) {
 			wantError(t, os.WriteFile(source, []byte(strings.ReplaceAll(block[len("go"):], "http://127.0.0.1:2379", endpoint)), 0o600), nil)
 		}

@@ -83,7 +83,7 @@ func (c *Client) RolePermissions(ctx context.Context, role string) ([]Permission
 	}
 	defer C.etcd_ranges_free(ranges)
 	var permissions []Permission
-	for i := C.size_t(0); i < C.etcd_ranges_len(ranges); i++ {
+	for i := range C.etcd_ranges_len(ranges) {
 		var keyLen, endLen C.size_t
 		key, end := C.etcd_ranges_key(ranges, i, &keyLen), C.etcd_ranges_range_end(ranges, i, &endLen)
 		permissions = append(permissions, Permission{

@@ -6,7 +6,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"sort"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -55,7 +55,7 @@ func (settings Settings) list() (list settingList) {
 		list = append(list, setting{name, value})
 	}
 	// A map has no order, but "headers.NAME" must come after "headers", which could remove or replace it.
-	sort.Slice(list, func(i, j int) bool { return strings.ToLower(list[i].name) < strings.ToLower(list[j].name) })
+	slices.SortFunc(list, func(a, b setting) int { return strings.Compare(strings.ToLower(a.name), strings.ToLower(b.name)) })
 	return list
 }
 

@@ -37,7 +37,7 @@ func TestEveryRowTakesAGoodValueAndRefusesABadOne(t *testing.T) {
 	}
 	made := certificateSettings(t)
 	var names []string
-	for _, row := range strings.Split(string(try(os.ReadFile("../../settings.tsv")).ok(t)), "\n") {
+	for row := range strings.SplitSeq(string(try(os.ReadFile("../../settings.tsv")).ok(t)), "\n") {
 		if row == "" || row[0] == '#' {
 			continue
 		}

@@ -89,12 +89,3 @@ func putKeys(t *testing.T, client *etcd.Client, keys ...string) (revision int64)
 func countKeys(t *testing.T, client *etcd.Client) int64 {
 	return try(client.KV().Get(testContext(t), "", etcd.WithPrefix(), etcd.WithCountOnly())).ok(t).Count
 }
-
-func listed[T comparable](list []T, wanted T) bool {
-	for _, item := range list {
-		if item == wanted {
-			return true
-		}
-	}
-	return false
-}

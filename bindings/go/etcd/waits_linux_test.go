@@ -144,7 +144,6 @@ func silentMember(t *testing.T) etcd.Config {
 func TestWaitsForASilentMemberTakeFewThreads(t *testing.T) {
 	for _, kinds := range []map[string]waitKind{longWaits, requestWaits} {
 		for name, kind := range kinds {
-			kind := kind
 			runAlone(t, name, func(t *testing.T) { crowd(t, crowdSize(), kind(t, silentMember(t)), nil) })
 		}
 	}
@@ -158,7 +157,6 @@ func TestWaitsForASilentMemberTakeFewThreads(t *testing.T) {
 
 func TestWaitsForAHealthyMemberTakeFewThreads(t *testing.T) {
 	for name, kind := range longWaits {
-		name, kind := name, kind
 		runAlone(t, name, func(t *testing.T) {
 			config := v3Config(t)
 			observer := clientWith(t, config)
@@ -212,7 +210,7 @@ func crowd(t *testing.T, count int, call wait, isSettled func() bool) {
 	defer cancel()
 	var waiting atomic.Int32
 	results := make(chan error, count)
-	for i := 0; i < count; i++ {
+	for range count {
 		go func() {
 			observed := &observedContext{Context: ctx, waiting: &waiting}
 			err := call(observed)
@@ -243,7 +241,7 @@ func crowd(t *testing.T, count int, call wait, isSettled func() bool) {
 	}
 	cancel()
 	await("all have returned", func() bool { return len(results) == count })
-	for i := 0; i < count; i++ {
+	for range count {
 		if err := <-results; !isOutage(err) {
 			wantError(t, err, context.Canceled)
 		}

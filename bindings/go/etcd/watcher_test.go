@@ -21,10 +21,10 @@ func TestAWatchMissesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	const count = 200
-	for i := 0; i < count; i++ {
+	for i := range count {
 		must[*etcd.Response](t)(client.Set(ctx, fmt.Sprintf("%s/%d", dir, i), fmt.Sprint(i), nil))
 	}
-	for i := 0; i < count; i++ {
+	for i := range count {
 		event := <-events
 		if event.Err != nil || event.Node.Value != fmt.Sprint(i) {
 			t.Fatalf("event %d: %+v", i, event)
@@ -62,7 +62,7 @@ func TestASlowReaderHoldsBackNoOther(t *testing.T) {
 	quick := must[*etcd.Watcher](t)(client.Watcher(key, options))
 	defer quick.Stop()
 	for _, watcher := range []*etcd.Watcher{quick, slow} {
-		for i := 0; i < 20; i++ {
+		for i := range 20 {
 			if watcher == quick {
 				must[*etcd.Response](t)(client.Set(ctx, key, fmt.Sprint(i), nil))
 			}
@@ -94,7 +94,7 @@ func TestClosingTheClientEndsItsWatches(t *testing.T) {
 	if err := client.Close(); err != nil {
 		t.Fatal(err)
 	}
-	for i := 0; i < 2; i++ {
+	for range 2 {
 		if _, err := watcher.Next(testContext(t)); !errors.Is(err, etcd.ErrClosed) {
 			t.Errorf("it ended with %v", err)
 		}
@@ -108,11 +108,11 @@ func TestGoroutinesShareTheEventsOfAWatcher(t *testing.T) {
 	defer watcher.Stop()
 	const count = 20
 	events := make(chan attempt[*etcd.Response], count)
-	for i := 0; i < count; i++ {
+	for range count {
 		go func() { events <- try(watcher.Next(ctx)) }()
 	}
 	seen := map[string]bool{}
-	for i := 0; i < count; i++ {
+	for i := range count {
 		try(client.Set(ctx, key, fmt.Sprint(i), nil)).ok(t)
 		seen[receive[attempt[*etcd.Response]](t, events).ok(t).Node.Value] = true
 	}
@@ -169,8 +169,7 @@ func TestAWatchReportsAWrongCertificate(t *testing.T) {
 	wantAdviceIn(t, receive(t, client.KV().Watch(ctx, "a")).Err(), "Config.CAFile")
 	watcher := try(client.KV().Watcher("a")).ok(t)
 	defer watcher.Stop()
-	watcher.All(ctx)(func(_ *etcd.WatchResponse, err error) bool {
+	for _, err := range watcher.All(ctx) {
 		wantError(t, err, etcd.ErrCluster)
-		return true
-	})
+	}
 }

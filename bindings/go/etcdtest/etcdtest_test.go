@@ -68,7 +68,7 @@ func wantEmpty(t *testing.T, folder string) {
 
 func TestEveryTestHasAnEmptyNamespace(t *testing.T) {
 	server := etcdtest.Start(t)
-	for i := 0; i < 12; i++ { // the tenth must not be inside the first
+	for range 12 { // the tenth must not be inside the first
 		t.Run("same name", func(t *testing.T) {
 			t.Parallel()
 			client, ctx := server.Client(t), testContext(t)

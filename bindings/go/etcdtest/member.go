@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand"
+	"math/rand/v2"
 	"net"
 	"os"
 	"os/exec"
@@ -27,7 +27,7 @@ type member struct {
 
 // Another program may take a port before etcd binds it.
 func startOnFreePorts(program, folder string) (m member, running *process, err error) {
-	for attempt := 0; attempt < 5; attempt++ {
+	for range 5 {
 		m = member{program: program, folder: folder}
 		if m.clientPort, m.peerPort, err = freePorts(); err != nil {
 			break
@@ -42,10 +42,9 @@ func startOnFreePorts(program, folder string) (m member, running *process, err e
 
 // They are below the range of outgoing connections, one of which could otherwise take a port while the server is stopped.
 func freePorts() (client, peer int, err error) {
-	random := rand.New(rand.NewSource(time.Now().UnixNano() + int64(os.Getpid())))
 	var ports []int
-	for attempt := 0; attempt < 100; attempt++ {
-		port := 10000 + random.Intn(20000)
+	for range 100 {
+		port := 10000 + rand.IntN(20000)
 		var listener net.Listener
 		if listener, err = net.Listen("tcp", fmt.Sprint("127.0.0.1:", port)); err != nil {
 			continue

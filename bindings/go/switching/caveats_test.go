@@ -81,7 +81,7 @@ func TestCaveats1And2AClientStaysWithAMemberUntilItDies(t *testing.T) {
 	members := startCluster(t, 3)
 	keys := keysAt(t, members.urls()...)
 	used, moves := members.inUse(t, keys), 0
-	for i := 0; i < 30; i++ {
+	for range 30 {
 		if next := members.inUse(t, keys); next != used {
 			used, moves = next, moves+1
 		}

@@ -1,6 +1,6 @@
 module libetcd_client/switching
 
-go 1.19
+go 1.27
 
 require go.etcd.io/etcd/client/v2 v2.305.9
 

@@ -18,7 +18,7 @@ var (
 	overV2      = flag.Bool("v2", true, "whether the server is to serve v2")
 	program     = flag.String("program", "", "the build of program/main.go")
 
-	ours = reflect.TypeOf(client.Config{}).PkgPath() == "example.org/etcd/client"
+	ours = reflect.TypeFor[client.Config]().PkgPath() == "example.org/etcd/client"
 )
 
 // Only a failing test waits for this long.

@@ -56,7 +56,7 @@ func startMember(t *testing.T) *member { return startCluster(t, 1)[0] }
 
 func startCluster(t *testing.T, size int) (members cluster) {
 	var peers []string
-	for i := 0; i < size; i++ {
+	for i := range size {
 		m := &member{name: fmt.Sprint("member", i), clients: startRelay(t, freeAddress()), peers: startRelay(t, freeAddress())}
 		members, peers = append(members, m), append(peers, m.name+"=http://"+m.peers.address)
 	}

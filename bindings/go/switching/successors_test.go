@@ -45,10 +45,10 @@ func TestAWatcherForEachEventCostsAboutOneRequest(t *testing.T) {
 	keys, writer := keysAt(t, m.url()), keysAt(t, "http://"+m.clients.target)
 	const events = 40
 	indexes := []uint64{write(t, keys, "/start", "")}
-	for i := 0; i < events; i++ {
+	for i := range events {
 		indexes = append(indexes, write(t, writer, fmt.Sprint("/watched/", i), ""))
 	}
-	for i := 0; i < events; i++ {
+	for i := range events {
 		wantEvent(t, after(keys, indexes[i]), indexes[i+1])
 		// Over v3, the collector must not stop the watch. Over v2, it would hide the dropped watches that go on reading.
 		if !*overV2 {
@@ -63,7 +63,7 @@ func TestAWatcherForEachEventCostsAboutOneRequest(t *testing.T) {
 func TestWatchersOfOneKeyEachGetAllTheirEvents(t *testing.T) {
 	keys := keysAt(t, startMember(t).url())
 	var indexes []uint64
-	for i := 0; i < 5; i++ {
+	for i := range 5 {
 		indexes = append(indexes, write(t, keys, "/watched/a", fmt.Sprint(i)))
 	}
 	first, second := after(keys, indexes[0]), after(keys, indexes[1])
@@ -84,7 +84,7 @@ func TestTheIndexOfAnAwaitedEventIsThatBeforeIt(t *testing.T) {
 	start := write(t, keys, "/start", "")
 	// Nothing tells when a client has learnt the store's index, so a write can come too early.
 	pause := 25 * time.Millisecond
-	for i := 0; i < 3; i++ { // The later watchers find an open watch, as those of Vault's lock do.
+	for range 3 { // The later watchers find an open watch, as those of Vault's lock do.
 		eventually(t, func() error {
 			written := make(chan error, 1)
 			time.AfterFunc(pause, func() { written <- errorOf(writer.Set(ctx, "/watched", "", nil)) })
@@ -107,7 +107,7 @@ func TestGoingOnAfterTheIndexOfAnEventMissesNothingAndIsCheap(t *testing.T) {
 	keys, writer := keysAt(t, m.url()), keysAt(t, "http://"+m.clients.target)
 	position := write(t, keys, "/start", "")
 	const events = 30
-	for i := 0; i < events; i++ {
+	for i := range events {
 		index := write(t, writer, "/watched", fmt.Sprint(i))
 		position = wantEvent(t, after(keys, position), index).Index
 		equal(t, position, index)

@@ -61,7 +61,7 @@ func TestAWatcherDoesNotNoticeARestartBetweenTwoCalls(t *testing.T) {
 	equal(t, show(watcher.Next(ctx)), "set /d/a=1")
 	m.kill()
 	witness := keys.Watcher("/d", options)
-	for i := 0; i < 5; i++ {
+	for range 5 {
 		equal(t, show(witness.Next(ctx)), "cluster error")
 	}
 	m.start(t)

@@ -1,6 +1,6 @@
 module etcdctl
 
-go 1.26.8
+go 1.27
 
 require go.etcd.io/etcd/etcdctl/v3 v3.7.4
 

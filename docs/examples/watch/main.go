@@ -50,8 +50,7 @@ func run() error {
 
 	for {
 		batch, err := watcher.Next(ctx)
-		var failure *etcd.Error
-		if errors.As(err, &failure) && failure.Transient {
+		if failure, ok := errors.AsType[*etcd.Error](err); ok && failure.Transient {
 			continue // an outage: the watcher resumes where it was
 		} else if err != nil {
 			return err

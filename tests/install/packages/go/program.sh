@@ -12,7 +12,7 @@ offline() {
 enter_program() {
     mkdir "$1" && cd "$1" || exit
     sed "s|example.org/etcd|${2:-&}|" "$use_go" >use.go
-    printf 'module use\n\ngo 1.19\n' >go.mod
+    printf 'module use\n\ngo 1.27\n' >go.mod
 }
 
 # expect_ok WHAT COMMAND...

@@ -1,6 +1,6 @@
 module libetcd_client/tests/clientv2
 
-go 1.19
+go 1.27
 
 require (
 	go.etcd.io/etcd/client/pkg/v3 v3.5.9

@@ -1,12 +1,12 @@
 module libetcd_client/tests/clientv3
 
-go 1.26.8
+go 1.27
 
 require (
 	go.etcd.io/etcd/api/v3 v3.7.4
 	go.etcd.io/etcd/client/v3 v3.7.4
-	go.uber.org/zap v1.27.1
-	golang.org/x/sys v0.49.0
+	go.uber.org/zap v1.28.0
+	golang.org/x/sys v0.51.0
 	google.golang.org/grpc v1.83.2
 )
 

@@ -30,7 +30,7 @@ func watch() (last uint64) {
 	defer cancel()
 	events := must(client.Watch(ctx, dir, &etcd.WatcherOptions{AfterIndex: begin.Index, Recursive: true}))
 	ascending := true
-	for i := 0; i < 6; i++ {
+	for range 6 {
 		event := <-events
 		printResult(event.Response, event.Err)
 		ascending = ascending && event.Node.ModifiedIndex > last

@@ -34,11 +34,10 @@ func ranges() {
 
 func scan() {
 	scenario("scan")
-	kv.Pages(ctx, "r/", 2, etcd.WithPrefix())(func(page *etcd.KVResponse, err error) bool {
+	for page, err := range kv.Pages(ctx, "r/", 2, etcd.WithPrefix()) {
 		check(err)
 		printKeyValues(page.Kvs...)
-		return true
-	})
+	}
 }
 
 func deleteRange() {

@@ -78,11 +78,9 @@ func main() {
 			newThread(p, calls, number).run(stopped, out)
 		}(number)
 	}
-	running.Add(1)
-	go func() {
-		defer running.Done()
+	running.Go(func() {
 		watch(watching, events, p, out)
-	}()
+	})
 
 	_, _ = io.Copy(io.Discard, input)
 	close(stopped)
