@@ -1,5 +1,5 @@
 # Provides EtcdClient::shared, ::static and ::apiv3 to FetchContent, add_subdirectory and package managers: docs/guide/installing.md.
-cmake_minimum_required(VERSION 3.16...4.0)
+cmake_minimum_required(VERSION 4.4)
 
 if(CMAKE_CURRENT_SOURCE_DIR STREQUAL CMAKE_CURRENT_BINARY_DIR)
     message(FATAL_ERROR "A build in the source folder would overwrite libetcd_client's Makefile. "

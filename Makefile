@@ -100,8 +100,8 @@ include tests/long.mk
 
 .PHONY: examples
 examples: $(TIER_STAGED) ## use: Run each program of examples-c on a private etcd
-	@if command -v clang >/dev/null; then PKG_CONFIG_PATH="$(TIER_STAGE)/lib/pkgconfig" MAKEFLAGS= make -C examples-c --always-make CC=clang all; \
-	else echo "SKIPPED: clang is missing: the examples are compiled by $(CC) alone" >&2; fi
+	@if command -v clang-22 >/dev/null; then PKG_CONFIG_PATH="$(TIER_STAGE)/lib/pkgconfig" MAKEFLAGS= make -C examples-c --always-make CC=clang-22 all; \
+	else echo "SKIPPED: clang-22 is missing: the examples are compiled by $(CC) alone" >&2; fi
 	@export PKG_CONFIG_PATH="$(TIER_STAGE)/lib/pkgconfig" LD_LIBRARY_PATH="$(TIER_STAGE)/lib"; \
 		$(WITH_ETCD) make -C examples-c --always-make run
 

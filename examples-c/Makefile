@@ -3,7 +3,7 @@
 #             is set (WRAPPER="valgrind --quiet --error-exitcode=99"), and compares what they print with expected/;
 #             then kills participants of the barrier, the semaphore and the queue, and checks that the others go on
 
-CFLAGS ?= -std=c99 -Wall -Wextra -pedantic -Werror
+CFLAGS ?= -std=c23 -Wall -Wextra -pedantic -Werror
 
 # A loop example is skipped, with a message, if pkg-config does not find its library.
 PACKAGE_libuv := libuv

@@ -1,7 +1,6 @@
 # The Debian packages that the targets need. `make tools` installs those for CI, and `make tools FOR=NAME` another group.
+# Debian's CMake and Go are too old, so tests/README.md asks for those.
 
-# Go's own installation is newer than Debian's, and often not in PATH.
-GO_PACKAGE = $(if $(shell PATH="$$PATH:/usr/local/go/bin" command -v go),,golang-go)
 ONLY_DEBIAN_12 = $(if $(shell grep -s '^12[.]' /etc/debian_version),$1)
 
 PACKAGES_build = gcc libc6-dev pkg-config
@@ -9,10 +8,9 @@ PACKAGES_docs = python3 python3-venv mandoc
 PACKAGES_dll = gcc libc6-dev python3 gcc-mingw-w64-x86-64
 PACKAGES_deb = $(PACKAGES_build) python3 debhelper dpkg-dev gem2deb
 PACKAGES_release = $(PACKAGES_dll) $(PACKAGES_deb) git gnupg patchelf python3-venv ruby ruby-ffi
-PACKAGES_test = $(PACKAGES_build) $(GO_PACKAGE) clang cmake curl g++ iproute2 openssl python3 ruby ruby-ffi
-PACKAGES_ci = $(PACKAGES_test) $(PACKAGES_docs) $(PACKAGES_dll) abigail-tools clang-tidy file fish git haproxy jq libevent-dev \
-	libglib2.0-dev libuv1-dev meson mmdebstrap nftables nginx puma rubocop ruby-async ruby-rspec shellcheck strace valgrind zsh \
-	$(call ONLY_DEBIAN_12,clang-22)
+PACKAGES_test = $(PACKAGES_build) clang-22 curl g++ iproute2 openssl python3 ruby ruby-ffi
+PACKAGES_ci = $(PACKAGES_test) $(PACKAGES_docs) $(PACKAGES_dll) abigail-tools clang-tidy-22 file fish git haproxy jq libevent-dev \
+	libglib2.0-dev libuv1-dev meson mmdebstrap nftables nginx puma rubocop ruby-async ruby-rspec shellcheck strace valgrind zsh
 # The thread sanitizer needs a second Rust, whose standard library can be built with it, and the LLVM of that Rust.
 PACKAGES_all = $(PACKAGES_ci) $(PACKAGES_release) g++-mingw-w64-x86-64 gcc-aarch64-linux-gnu libc6-dev-arm64-cross \
 	libcurl4-openssl-dev libjson-c-dev lintian llvm musl-tools ninja-build qemu-user unzip wine wine64 \

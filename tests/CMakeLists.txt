@@ -1,6 +1,6 @@
 # The tests in C and C++, and those of etcdc. scripts/ctest configures, builds and runs one suite, in a folder below target/ctest.
 # There, `ctest -R NAME` runs a test again. The CMakeLists.txt beside each group of tests says how they are built and when they run.
-cmake_minimum_required(VERSION 3.21...4.0)
+cmake_minimum_required(VERSION 4.4)
 # CMake's own targets have one compiler for each language, and these tests need several. So add_built takes the compiler's command.
 project(EtcdClientTests LANGUAGES NONE)
 enable_testing()
@@ -16,8 +16,8 @@ set(BUILT "${PROJECT_BINARY_DIR}/built")
 file(MAKE_DIRECTORY "${BUILT}")
 set_property(GLOBAL PROPERTY TARGET_MESSAGES OFF)
 
-# The distribution's usual compilers can be years old. `make tools` installs this one.
-set(CURRENT_CXX clang++-22)
+# `make tools` installs this one, because Debian's plain clang++ is too old for C++23.
+set(CLANG clang++-22)
 
 # Sets RESULT to the files that match the patterns. A pattern without a file is an error, so that a move cannot lose tests.
 function(find_files result)

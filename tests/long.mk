@@ -104,7 +104,7 @@ check-optimised: etcdc
 	$(WITH_ETCD) tests/install/static-library/run $(BUILT)
 
 test-debian:
-	tests/install/first-commands $(or $(DEBIAN),13)
+	tests/install/first-commands
 
 test-newest-rust:
 	tests/install/plain-cargo

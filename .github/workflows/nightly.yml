@@ -72,7 +72,6 @@ jobs:
           - simulate
           - advisories
           - test-newest-rust
-          - test-debian DEBIAN=12
     runs-on: ubuntu-latest
     timeout-minutes: 180
     container:
@@ -84,6 +83,10 @@ jobs:
         with:
           fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: bindings/go/go.mod
+          cache: false
       - if: matrix.run == 'test-real-etcd TIER=long'
         uses: mamba-org/setup-micromamba@v2
       - run: .ci/nightly ${{ matrix.run }}

@@ -26,14 +26,14 @@ def output_of(*command, **settings):
 def compile_program(name: str, *flags: str, folder: Path = PROGRAMS) -> str:
     """Compiles a C file of benches/programs into the folder."""
     folder.mkdir(parents=True, exist_ok=True)
-    command = [os.environ.get("CC", "gcc"), "-std=gnu11", "-O2", "-Wall", "-Wextra", "-Werror", "-pthread"]
+    command = [os.environ.get("CC", "gcc"), "-std=gnu23", "-O2", "-Wall", "-Wextra", "-Werror", "-pthread"]
     command += [f"-I{REPOSITORY / 'include'}", str(SOURCES / "c" / f"{name}.c"), "-o", str(folder / name), *flags]
     subprocess.run(command, check=True)
     return str(folder / name)
 
 
 def compile_cpp_program(name: str, *flags: str) -> str:
-    command = [os.environ.get("CXX", "g++"), "-std=gnu++17", "-O2", "-Wall", "-Werror", "-pthread", f"-I{REPOSITORY / 'include'}"]
+    command = [os.environ.get("CXX", "g++"), "-std=gnu++23", "-O2", "-Wall", "-Werror", "-pthread", f"-I{REPOSITORY / 'include'}"]
     subprocess.run([*command, SOURCES / "cpp" / f"{name}.cc", "-o", PROGRAMS / name, *flags], check=True)
     return str(PROGRAMS / name)
 

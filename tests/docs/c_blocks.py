@@ -18,8 +18,8 @@ OF_FRAGMENTS = ["-Wno-unused", "-fsyntax-only"]
 # What a fragment may use.
 FRAGMENT = {"c": "fragment.h", "cpp": "fragment.hpp"}
 COMPILERS = {
-    "c": (os.environ.get("CC", "gcc"), "-std=c99", "-D_GNU_SOURCE"),
-    "cpp": (os.environ.get("CXX", "g++"), "-std=c++17"),
+    "c": (os.environ.get("CC", "gcc"), "-std=c23", "-D_GNU_SOURCE"),
+    "cpp": (os.environ.get("CXX", "g++"), "-std=c++23"),
 }
 # Programs of different pages may use the same keys.
 ONE_AT_A_TIME = threading.Lock()

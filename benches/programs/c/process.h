@@ -3,7 +3,6 @@
 #define PROCESS_H
 
 #include <dirent.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -11,7 +11,7 @@
 #include <dlfcn.h>
 
 /* The functions by their names and types in the header, looked up in the library that is loaded here. */
-#define LOOK_UP(name) __typeof__(&name) look_up_##name = (__typeof__(&name))dlsym(library, #name)
+#define LOOK_UP(name) typeof(&name) look_up_##name = (typeof(&name))dlsym(library, #name)
 
 typedef struct memory {
     long resident_kb, own_kb;

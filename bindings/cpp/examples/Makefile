@@ -1,7 +1,7 @@
 # make        compiles every example with the flags from pkg-config
 # make run    runs them all, on the cluster in ETCD_ENDPOINTS (default http://127.0.0.1:2379)
 
-CXXFLAGS ?= -std=c++17 -O2 -Wall -Wextra -Wpedantic -Werror
+CXXFLAGS ?= -std=c++23 -O2 -Wall -Wextra -Wpedantic -Werror
 
 PROGRAMS := $(basename $(wildcard *.cpp))
 

@@ -150,7 +150,7 @@ static void directories_are_ranges(const etcd::client& client)
     CHECK_SUCCESS(client.remove(dir, etcd::delete_options().recursive()), "unless with all of them");
 }
 
-#if defined(__cpp_lib_ranges) && !defined(__clang__)
+#if defined(__cpp_lib_ranges)
 static_assert(std::random_access_iterator<etcd::children_view::iterator>);
 static_assert(std::ranges::view<etcd::children_view> && std::ranges::borrowed_range<etcd::children_view>);
 static_assert(std::ranges::random_access_range<etcd::strings> && std::ranges::sized_range<etcd::members>);

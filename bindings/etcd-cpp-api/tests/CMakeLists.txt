@@ -2,14 +2,14 @@
 # others start their own servers, and need Linux, etcdctl and openssl. CXXFLAGS can add a sanitizer to the tests.
 file(GLOB_RECURSE installed RELATIVE "${STAGE}" CONFIGURE_DEPENDS "${STAGE}/include/*")
 depend_on_installed(${installed})
-prefer_compiler(second clang++ g++)
+prefer_compiler(second ${CLANG} g++)
 words_of_variable(cxxflags CXXFLAGS)
 set(here bindings/etcd-cpp-api/tests)
 set(flags -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror -pthread "-I${STAGE}/include" "-I${STAGE}/include/etcd-cpp-api")
 
 # Each TEST of the headers here runs in a process of its own. It fails if main.cpp does not include its header.
 add_built(tests FROM ${here}/main.cpp ${here}/*.hpp
-    RUN ${second} -std=c++11 ${flags} ${cxxflags} ${here}/main.cpp "-L${STAGE}/lib" -letcd_client -o "${BUILT}/tests")
+    RUN g++ -std=c++23 ${flags} ${cxxflags} ${here}/main.cpp "-L${STAGE}/lib" -letcd_client -o "${BUILT}/tests")
 find_files(files ${here}/main.cpp ${here}/*.hpp)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${files})
 foreach(file IN LISTS files)
@@ -30,18 +30,19 @@ function(add_compiling_test name)
 endfunction()
 
 add_built(library.so FROM ${here}/compiling/library.cpp
-    RUN g++ -std=c++17 ${flags} -shared -fPIC ${here}/compiling/library.cpp -o "${BUILT}/library.so")
+    RUN g++ -std=c++23 ${flags} -shared -fPIC ${here}/compiling/library.cpp -o "${BUILT}/library.so")
 add_compiling_test(symbols NEEDS library.so RUN bash ${here}/compiling/symbols.sh "${BUILT}/library.so")
 
 add_compiling_test(beside_native
-    RUN ${second} -std=c++20 -fno-exceptions -fno-rtti ${flags} -fsyntax-only ${here}/compiling/beside_native.cpp)
+    RUN ${second} -std=c++23 -fno-exceptions -fno-rtti ${flags} -fsyntax-only ${here}/compiling/beside_native.cpp)
 
-add_compiling_test(current_compiler TOOL ${CURRENT_CXX} RUN ${CURRENT_CXX} -std=c++23 ${flags} -fsyntax-only ${here}/main.cpp)
+# The programs of the original may have C++11.
+add_compiling_test(oldest_standard RUN ${second} -std=c++11 ${flags} -fsyntax-only ${here}/main.cpp)
 
 # The program's own etcd_client.h comes first on the path.
 set(own_names -std=c++11 -I${here}/compiling/own ${flags} -fsyntax-only ${here}/compiling/own_names.cpp)
 add_compiling_test(own_names_gxx GROUP own_names RUN g++ ${own_names})
-add_compiling_test(own_names_clangxx GROUP own_names TOOL clang++ RUN clang++ ${own_names})
+add_compiling_test(own_names_clangxx GROUP own_names TOOL ${CLANG} RUN ${CLANG} ${own_names})
 
 add_compiling_test(refused
     RUN bash ${here}/compiling/refused.sh ${second} -std=c++11 -DREFUSED ${flags} -fsyntax-only ${here}/compiling/refused.cpp)

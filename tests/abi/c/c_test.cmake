@@ -14,7 +14,7 @@ add_built(null_calls.h FROM scripts/generate/c-tests include/etcd_client.h scrip
 
 # loaders_lock.c loads it. It is linked without the flags, because a sanitizer's runtime belongs to the program alone.
 add_built(plug_in.so FROM tests/abi/plug-in/plug_in.c tests/abi/c/*.h
-    RUN ${cc} -std=c99 -Wall -Wextra -pedantic -Werror -g -fPIC "-I${STAGE}/include" ${cflags}
+    RUN ${cc} -std=c23 -Wall -Wextra -pedantic -Werror -g -fPIC "-I${STAGE}/include" ${cflags}
         -c tests/abi/plug-in/plug_in.c -o "${BUILT}/plug_in.o"
     COMMAND ${cc} -shared "${BUILT}/plug_in.o" "-L${STAGE}/lib" -letcd_client -o "${BUILT}/plug_in.so")
 
@@ -22,7 +22,7 @@ add_built(plug_in.so FROM tests/abi/plug-in/plug_in.c tests/abi/c/*.h
 function(add_c_test name tier)
     file(RELATIVE_PATH source "${TOP}" "${CMAKE_CURRENT_SOURCE_DIR}/${name}.c")
     add_built(${name} FROM ${source} tests/abi/c/*.h NEEDS null_calls.h plug_in.so
-        RUN ${cc} -std=c99 -Wall -Wextra -pedantic -Werror -g "-I${STAGE}/include" "-I${BUILT}" -Itests/abi/c ${cflags}
+        RUN ${cc} -std=c23 -Wall -Wextra -pedantic -Werror -g "-I${STAGE}/include" "-I${BUILT}" -Itests/abi/c ${cflags}
             -c ${source} -o "${BUILT}/${name}.o"
         # With --as-needed, a program that names no function can load the library itself.
         COMMAND ${cc} "${BUILT}/${name}.o" ${ldflags} "-L${STAGE}/lib" -Wl,--as-needed -letcd_client -pthread -ldl -lm

@@ -18,7 +18,7 @@ static sem_t has_begun, is_answered, stop;
 int getaddrinfo(const char *name, const char *service, const struct addrinfo *hints, struct addrinfo **found)
 {
     const struct timespec work = {0, 2L * 1000 * 1000};
-    __typeof__(getaddrinfo) *original;
+    typeof(getaddrinfo) *original;
     sem_post(&has_begun);
     if (strcmp(name, SILENT_NAME) == 0) {
         sem_wait(&is_answered);

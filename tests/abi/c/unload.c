@@ -12,15 +12,15 @@ static etcd_watcher *watcher;
 
 /* ISO C knows no way from an object pointer to a function pointer. */
 #define FUNCTION(name) (*(name##_fn *)symbol(#name))
-typedef __typeof__(etcd_config_new) *etcd_config_new_fn;
-typedef __typeof__(etcd_config_free) *etcd_config_free_fn;
-typedef __typeof__(etcd_config_add_endpoint) *etcd_config_add_endpoint_fn;
-typedef __typeof__(etcd_client_new) *etcd_client_new_fn;
-typedef __typeof__(etcd_client_close) *etcd_client_close_fn;
-typedef __typeof__(etcd_client_free) *etcd_client_free_fn;
-typedef __typeof__(etcd_keys_get) *etcd_keys_get_fn;
-typedef __typeof__(etcd_watcher_new) *etcd_watcher_new_fn;
-typedef __typeof__(etcd_watcher_next) *etcd_watcher_next_fn;
+typedef typeof(etcd_config_new) *etcd_config_new_fn;
+typedef typeof(etcd_config_free) *etcd_config_free_fn;
+typedef typeof(etcd_config_add_endpoint) *etcd_config_add_endpoint_fn;
+typedef typeof(etcd_client_new) *etcd_client_new_fn;
+typedef typeof(etcd_client_close) *etcd_client_close_fn;
+typedef typeof(etcd_client_free) *etcd_client_free_fn;
+typedef typeof(etcd_keys_get) *etcd_keys_get_fn;
+typedef typeof(etcd_watcher_new) *etcd_watcher_new_fn;
+typedef typeof(etcd_watcher_next) *etcd_watcher_next_fn;
 
 static void *symbol(const char *name)
 {

@@ -23,13 +23,13 @@ fn compile(compiler: &str, standard: &str, source: &str, extra: &[&str]) {
 }
 
 fn compile_everywhere(source: &str) {
-    for standard in ["c99", "c11", "c2x"] {
-        for compiler in ["gcc", "clang"] {
+    for standard in ["c99", "c11", "c23"] {
+        for compiler in ["gcc", "clang-22"] {
             compile(compiler, standard, source, &["-Wstrict-prototypes"]);
         }
     }
-    for standard in ["c++11", "c++17"] {
-        for compiler in ["g++", "clang++"] {
+    for standard in ["c++11", "c++17", "c++23"] {
+        for compiler in ["g++", "clang++-22"] {
             compile(compiler, standard, source, &[]);
         }
     }
@@ -59,7 +59,7 @@ fn it_compiles_for_windows() {
     let source = "#include <etcd_client.h>\nvoid *f(etcd_queue *queue) { return etcd_queue_handle(queue); }\n";
     for target in ["--target=x86_64-pc-windows-msvc", "--target=x86_64-w64-windows-gnu"] {
         for linked in [&["-ffreestanding"][..], &["-ffreestanding", "-DETCD_CLIENT_STATIC"]] {
-            compile("clang", "c99", source, &[&[target], linked].concat());
+            compile("clang-22", "c99", source, &[&[target], linked].concat());
         }
     }
 }
@@ -82,7 +82,7 @@ fn no_header_uses_a_macro_of_windows_as_a_name() {
         source += &format!("#include <{header}>\n");
     }
     let layer = include_dir().join("../bindings/etcd-cpp-api/include");
-    compile("g++", "c++20", &source, &["-E", "-I", &layer.to_string_lossy()]);
+    compile("g++", "c++23", &source, &["-E", "-I", &layer.to_string_lossy()]);
 }
 
 #[test]

@@ -28,7 +28,7 @@ static void lists_come_from_any_range(const etcd::client& client)
     const auto found = kv.get_many(keys).value();
     CHECK(found.count() == 300 && found[299].key() == "299" && found[299].value() == "\0\xff"sv, "a map and a vector");
     CHECK_SUCCESS(kv.put_many(found), "a response is a range of pairs");
-#if defined(__cpp_lib_ranges) && !defined(__clang__)
+#if defined(__cpp_lib_ranges)
     const auto name = [](int number) { return std::to_string(number); };
     CHECK_EQUAL(300, kv.get_many(std::views::iota(0, 400) | std::views::transform(name)).value().count(), "a view of temporary keys");
 #endif

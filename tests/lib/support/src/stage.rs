@@ -89,7 +89,7 @@ impl Stage {
         Self { include: include.into(), library: library.into() }
     }
 
-    /// Compiles a C11 program with every warning an error, links it with the library, and makes it find that very
+    /// Compiles a C23 program with every warning an error, links it with the library, and makes it find that very
     /// file at run time. A relative source is one in the repository. Panics with the compiler's words when it refuses.
     pub fn compile_c(&self, source: impl AsRef<Path>, extra_flags: &[&str]) -> Program {
         let source = repository().join(source);
@@ -98,7 +98,7 @@ impl Stage {
         self.link_into(dir.path());
         let compiler = std::env::var_os("CC").unwrap_or_else(|| "cc".into());
         let mut command = Command::new(compiler);
-        command.args(["-std=c11", "-Wall", "-Wextra", "-pedantic", "-Werror"]);
+        command.args(["-std=c23", "-Wall", "-Wextra", "-pedantic", "-Werror"]);
         command.arg("-I").arg(&self.include).arg(&source).args(extra_flags);
         command.arg("-L").arg(dir.path()).arg("-letcd_client");
         // An old-style RPATH, because cargo sets LD_LIBRARY_PATH for tests and that would beat the newer kind.
