@@ -4,7 +4,9 @@
 #   DeprecatedOrUnsafeBufferHandling  asks for the _s functions of C11's Annex K, which neither glibc nor musl has.
 #   easily-swappable-parameters       the C API takes a key and a value side by side, and so does what wraps it.
 #   cert-err33-c                      asks for a test of each fprintf, also of those that report a failure.
-#   cert-dcl21-cpp                    asks for a const result of i++, which the iterator concepts of C++20 refuse.
+#   multi-level-implicit-pointer-...  the headers for etcd-cpp-apiv3 declare the C API with void *, so that they can stand beside etcd_client.h.
+#   enum-size                         the enumerations of C++ have the types of the C API.
+#   avoid-pragma-once                 every compiler that we support has it.
 #   cert-dcl37-c, cert-dcl51-cpp      other names of bugprone-reserved-identifier, without its option below.
 Checks: >
   clang-analyzer-*,
@@ -14,8 +16,10 @@ Checks: >
   portability-*,
   -clang-analyzer-security.insecureAPI.DeprecatedOrUnsafeBufferHandling,
   -bugprone-easily-swappable-parameters,
+  -bugprone-multi-level-implicit-pointer-conversion,
+  -performance-enum-size,
+  -portability-avoid-pragma-once,
   -cert-err33-c,
-  -cert-dcl21-cpp,
   -cert-dcl37-c,
   -cert-dcl51-cpp
 WarningsAsErrors: '*'

@@ -41,7 +41,7 @@ inline void serve(const Operations& operations)
         std::size_t length = 0;
         const std::clock_t start = std::clock();
         for (; repeats > 0; --repeats) length += run(job);
-        std::cout << (std::clock() - start) * 1000000 / CLOCKS_PER_SEC << ' ' << length << std::endl;
+        std::cout << (std::clock() - start) * 1000000 / CLOCKS_PER_SEC << ' ' << length << '\n' << std::flush;
     }
 }
 

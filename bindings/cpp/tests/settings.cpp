@@ -105,7 +105,7 @@ static void every_row_is_checked_with_real_files()
     if (mkdtemp(folder.data()) == nullptr) check::bail_out("no temporary folder");
     const std::string cert = folder + "/cert.pem", key = folder + "/key.pem";
     const std::string request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=test 2>/dev/null";
-    // NOLINTNEXTLINE(cert-env33-c): the command is this test's own.
+    // NOLINTNEXTLINE(bugprone-command-processor,cert-env33-c): the command is this test's own.
     if (std::system((request + " -out " + cert + " -keyout " + key).c_str()) != 0) check::bail_out("openssl made no certificate");
     every_row_takes_a_good_value_and_refuses_a_bad_one(cert, key);
     for (const std::string& path : {cert, key, folder}) CHECK_EQUAL(0, std::remove(path.c_str()), "a file of the test is removed");

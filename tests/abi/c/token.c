@@ -12,7 +12,7 @@ static uint16_t port;
 static void log_in(const char *password, char token[TOKEN_SIZE])
 {
     struct sockaddr_in address = {.sin_family = AF_INET};
-    char body[128], response[4096];
+    char body[128], response[4096] = {};
     size_t length = 0;
     ssize_t count;
     int fd = socket(AF_INET, SOCK_STREAM, 0);
@@ -23,7 +23,6 @@ static void log_in(const char *password, char token[TOKEN_SIZE])
     snprintf(body, sizeof body, "{\"name\":\"root\",\"password\":\"%s\"}", password);
     dprintf(fd, "POST /v3/auth/authenticate HTTP/1.0\r\nHost: 127.0.0.1\r\nContent-Length: %zu\r\n\r\n%s", strlen(body), body);
     while ((count = read(fd, response + length, sizeof response - 1 - length)) > 0) length += (size_t)count;
-    response[length] = '\0';
     close(fd);
     const char *field = strstr(response, "\"token\"");
     CHECK(field != NULL && sscanf(field, "\"token\": \"%1023[^\"]", token) == 1, "etcd issues a token");
