@@ -2,6 +2,7 @@
 include(c_test.cmake)
 find_names(names tests/abi/c/*.c)
 set(NEED_V2 administration keys null_arguments_async)
+set(ETCD_FLAGS_maintenance --flag --quota-backend-bytes=1000000)
 
 if(SUITE STREQUAL "c")
     foreach(name IN LISTS names)

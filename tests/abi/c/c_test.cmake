@@ -18,7 +18,7 @@ add_built(plug_in.so FROM tests/abi/plug-in/plug_in.c tests/abi/c/*.h
         -c tests/abi/plug-in/plug_in.c -o "${BUILT}/plug_in.o"
     COMMAND ${cc} -shared "${BUILT}/plug_in.o" "-L${STAGE}/lib" -letcd_client -o "${BUILT}/plug_in.so")
 
-# add_c_test(NAME TIER [WRAPPER...]) is for NAME.c in the current folder.
+# add_c_test(NAME TIER [WRAPPER...]) is for NAME.c in the current folder. With ETCD_FLAGS_NAME, it gets an etcd of its own.
 function(add_c_test name tier)
     file(RELATIVE_PATH source "${TOP}" "${CMAKE_CURRENT_SOURCE_DIR}/${name}.c")
     add_built(${name} FROM ${source} tests/abi/c/*.h NEEDS null_calls.h plug_in.so
@@ -28,6 +28,6 @@ function(add_c_test name tier)
         COMMAND ${cc} "${BUILT}/${name}.o" ${ldflags} "-L${STAGE}/lib" -Wl,--as-needed -letcd_client -pthread -ldl -lm
             -o "${BUILT}/${name}")
     # They run one after another, because they share an etcd and some of them measure time. An equal cost keeps their order.
-    add_tiered_test(${name} ${tier} NEEDS ${name} RUN "${TOP}/scripts/with-etcd" ${ARGN} "${BUILT}/${name}"
+    add_tiered_test(${name} ${tier} NEEDS ${name} RUN "${TOP}/scripts/with-etcd" ${ETCD_FLAGS_${name}} ${ARGN} "${BUILT}/${name}"
         PROPERTIES RUN_SERIAL ON COST 1 TIMEOUT ${timeout})
 endfunction()

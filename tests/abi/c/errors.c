@@ -296,6 +296,54 @@ static void test_settings(void)
     etcd_config_free(config);
 }
 
+/* Frees the configuration. */
+static etcd_client *client_with_config(const char *url, etcd_config *config)
+{
+    etcd_client *client = NULL;
+    if (etcd_config_add_endpoint(config, url) != ETCD_OK || etcd_client_new(config, &client, NULL) != ETCD_OK) bail_out("no client");
+    etcd_config_free(config);
+    return client;
+}
+
+static void test_an_outage_is_transient(void)
+{
+    test_server server;
+    etcd_watcher *watcher = NULL;
+    server_bind(&server);
+    etcd_client *client = client_of(server.url);
+    CHECK_STATUS(ETCD_OK, etcd_watcher_new(client, "/a", NULL, &watcher, &error), &error, "a watcher where nobody listens");
+    CHECK_STATUS(ETCD_ERR_CLUSTER, etcd_watcher_next(watcher, NULL, NULL, &error), NULL, "its wait");
+    CHECK(etcd_error_is_transient(error), "waiting can cure that");
+    drop_error();
+    etcd_watcher_free(watcher);
+    etcd_client_free(client);
+
+    etcd_config *config = etcd_config_new();
+    (void)etcd_config_set_wait_for_ready(config, 1);
+    (void)etcd_config_set_request_timeout_ms(config, 300);
+    client = client_with_config(server.url, config);
+    CHECK_STATUS(ETCD_ERR_DEADLINE_EXCEEDED, etcd_keys_get(client, NULL, "/a", NULL, NULL, &error), &error, "a get that waits for it");
+    etcd_client_free(client);
+    server_stop(&server);
+}
+
+static void test_too_large(void)
+{
+    static char value[20000];
+    etcd_config *config = etcd_config_new();
+    (void)etcd_config_set_max_response_bytes(config, sizeof value / 2);
+    (void)etcd_config_set_request_timeout_ms(config, PATIENCE_MS);
+    etcd_client *client = client_with_config(getenv("ETCD_ENDPOINTS"), config);
+    CHECK_STATUS(ETCD_OK, etcd_kv_put(client, NULL, test_key("large"), ETCD_STRLEN, value, sizeof value, NULL, NULL, &error), &error, "put");
+    CHECK_STATUS(ETCD_ERR_TOO_LARGE, etcd_kv_get(client, NULL, test_key("large"), ETCD_STRLEN, NULL, NULL, &error), NULL, "get");
+    CHECK(!etcd_error_is_transient(error), "waiting cannot cure that");
+    CHECK(strstr(etcd_error_message(error), "etcd_config_set_max_response_bytes") != NULL, "the advice names the function");
+    CHECK(strstr(etcd_error_message_in(error, ETCD_LANGUAGE_GO), "MaxResponseBytes") != NULL, "and for Go the field");
+    drop_error();
+    remove_test_kvs(client);
+    etcd_client_free(client);
+}
+
 int main(void)
 {
     test_nobody_answers();
@@ -309,5 +357,7 @@ int main(void)
     test_bad_config();
     test_refused_endpoint_alone();
     test_settings();
+    test_an_outage_is_transient();
+    test_too_large();
     return checks_done();
 }

@@ -95,6 +95,27 @@ static void test_a_blocking_call_gets_the_batch_of_an_untaken_future(etcd_client
     etcd_kv_watcher_free(watcher);
 }
 
+static void test_a_batch_of_the_history(etcd_client *client)
+{
+    etcd_kv_response *put = NULL;
+    FINE(etcd_kv_put(client, NULL, test_key("c"), ETCD_STRLEN, "earlier", ETCD_STRLEN, NULL, &put, &error));
+    int64_t revision = etcd_kv_response_revision(put);
+    etcd_kv_response_free(put);
+
+    etcd_kv_watcher_options *options = etcd_kv_watcher_options_new();
+    etcd_kv_watcher *watcher = NULL;
+    etcd_kv_events *events = NULL;
+    FINE(etcd_kv_watcher_options_set_prefix(options, 1));
+    FINE(etcd_kv_watcher_options_set_start_revision(options, revision));
+    FINE(etcd_kv_watcher_new(client, test_key(""), ETCD_STRLEN, options, &watcher, &error));
+    FINE(etcd_kv_watcher_next(watcher, NULL, &events, &error));
+    HARMLESS(etcd_kv_events_len(events) == 1 && etcd_kv_events_type(events, 0) == ETCD_EVENT_PUT);
+    HARMLESS(etcd_kv_events_revision(events) == revision && etcd_kv_watcher_revision(watcher) >= revision);
+    etcd_kv_events_free(events);
+    etcd_kv_watcher_free(watcher);
+    etcd_kv_watcher_options_free(options);
+}
+
 int main(void)
 {
     etcd_client *client = test_client();
@@ -102,6 +123,7 @@ int main(void)
     test_a_callback_keeps_a_batch_and_frees_its_watcher(client);
     test_a_ready_future_outlives_its_watcher(client);
     test_a_blocking_call_gets_the_batch_of_an_untaken_future(client);
+    test_a_batch_of_the_history(client);
     remove_test_kvs(client);
     FINE(etcd_client_close(client, 20000, &error));
     etcd_client_free(client);
