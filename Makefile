@@ -22,13 +22,15 @@ TARGET := $(or $(CARGO_TARGET_DIR),target)
 BUILT := $(TARGET)/release
 SHARED := $(BUILT)/$(call SHARED_NAME,)
 STATIC := $(BUILT)/libetcd_client.a
+PROGRAM := $(BUILT)/etcdc
+# For a wheel or a gem: the library with etcdc in it.
+BUNDLE := $(BUILT)/libetcdc$(suffix $(call SHARED_NAME,))
 STAGE := $(abspath stage)
 INTO = DESTDIR= PREFIX="$1" LIBDIR="$1/lib" INCLUDEDIR="$1/include"
 # The target system's objcopy.
 OBJCOPY ?= objcopy
 
-# No rlib: only the tests need it.
-BUILD = scripts/require-cargo && cargo rustc --release --locked --lib --crate-type cdylib,staticlib
+BUILD = scripts/require-cargo && packaging/compile
 # Installs the debug build, which the quickstart and the tests share, into the folder $1.
 INSTALL_DEBUG = built=$$(scripts/build-for-tests); $(MAKE) --silent install-library BUILT="$$built" $(call INTO,$1)
 
@@ -72,15 +74,21 @@ quickstart: ## use: Run a first C program on a private etcd or ETCD_ENDPOINTS
 	@scripts/with-etcd scripts/quickstart "$(STAGE)"
 
 .PHONY: build
-build: ## use: Build the optimised libraries into target/release
+build: ## use: Build the optimised libraries and etcdc into target/release
 	@cat packaging/build-notice.txt
-	$(BUILD)
+	$(BUILD) library
+	$(BUILD) etcdc
+
+.PHONY: build-bundle
+build-bundle:
+	@cat packaging/build-notice.txt
+	$(BUILD) bundle
 
 # Builds the optimised library, and installs it into stage/.
 .PHONY: staged
 staged:
 	@$(MAKE) --no-print-directory tools FOR=build
-	$(BUILD)
+	$(BUILD) library
 	@$(MAKE) --silent install-library $(call INTO,$(STAGE))
 
 .PHONY: docs
@@ -106,7 +114,9 @@ examples: $(TIER_STAGED) ## use: Run each program of examples-c on a private etc
 		$(WITH_ETCD) make -C examples-c --always-make run
 
 .PHONY: etcdc
-etcdc: staged ## use: Build the command-line program stage/bin/etcdc
+etcdc: ## use: Build the command-line program stage/bin/etcdc
+	@$(MAKE) --no-print-directory tools FOR=build
+	$(BUILD) etcdc
 	@$(MAKE) --silent install-etcdc $(call INTO,$(STAGE))
 
 include benches/targets.mk
@@ -120,7 +130,10 @@ include packaging/install.mk
 # No prerequisites: an existing build is installed as it is, so that `sudo make install` needs no cargo.
 $(SHARED):
 	@cat packaging/build-notice.txt
-	$(BUILD)
+	$(BUILD) library
+
+$(PROGRAM):
+	$(BUILD) etcdc
 
 include packaging/packages.mk
 include packaging/targets.mk
@@ -130,4 +143,3 @@ clean: ## use: Remove all build output
 	cargo clean
 	rm -rf stage
 	$(MAKE) --no-print-directory -C examples-c clean
-	$(MAKE) --no-print-directory -C cli clean

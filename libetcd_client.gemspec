@@ -22,7 +22,7 @@ Gem::Specification.new do |spec|
     spec.require_paths = ["packaging/ruby/lib", "bindings/ruby/lib"]
     # What the extension needs in a gem from `gem build`. cargo reads the whole workspace, tests included.
     sources = %w[Cargo.* build.rs Makefile benches/targets.mk scripts/require-cargo
-                 {src,include,packaging,scripts/generate,docs/man,examples-c}/**/* cli/{,ctl/,migrate/}*.[ch] cli/completions/*
+                 {src,include,packaging,scripts/generate,docs/man,examples-c}/**/* cli/{Cargo.toml,stub.c,src/**/*,completions/*}
                  bindings/etcd-cpp-api/include/**/* tests/**/*.{rs,toml,mk}]
     spec.files += Dir.glob(sources, base: __dir__).select { |file| File.file?(File.join(__dir__, file)) }.grep_v(/__pycache__/)
     spec.bindir = "packaging/ruby/exe"

@@ -1,4 +1,4 @@
-"""The crates that are linked into the library, for what packages have to say about them.
+"""The crates that are linked into the library and etcdc, for what packages have to say about them.
 
 cargo says which they are (`cargo tree`, which knows of features and of the target) and what they are (`cargo metadata`).
 Crates that only build, test, or expand macros are not among them.
@@ -14,6 +14,7 @@ import tomllib
 
 # Of the repository.
 ROOT = pathlib.Path(__file__).resolve().parent.parent
+ETCDC = "etcdc"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -50,13 +51,18 @@ def host() -> str:
     return re.search(r"^host: (.*)$", _run("rustc", "--version", "--verbose"), re.MULTILINE)[1]
 
 
-def linked(manifest: pathlib.Path, triple: str) -> tuple[Crate, list[Crate]]:
-    """The package of `manifest` itself, and all crates that are linked into it on the target `triple`, by name."""
+def linked(manifest: pathlib.Path, triple: str, with_etcdc: bool) -> tuple[Crate, list[Crate]]:
+    """The package of `manifest` itself, and all crates that are linked into it on the target `triple`, by name.
+
+    With etcdc, the list also has that program and its crates.
+    """
     metadata = json.loads(_run("cargo", "metadata", "--locked", "--format-version=1", f"--filter-platform={triple}",
                                f"--manifest-path={manifest}"))
     packages = {package["id"]: package for package in metadata["packages"]}
     own = next(package for package in packages.values() if pathlib.Path(package["manifest_path"]) == manifest.resolve())
     wanted = _linked_identities(manifest, triple, own["name"])
+    if with_etcdc:
+        wanted |= _linked_identities(manifest, triple, ETCDC)
     called = {node["id"]: [dependency["pkg"] for dependency in node["deps"]
                            if any(kind["kind"] is None for kind in dependency["dep_kinds"])]
               for node in metadata["resolve"]["nodes"]}

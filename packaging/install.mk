@@ -14,22 +14,18 @@ FISH_COMPLETIONS_DIR := $(PREFIX)/share/fish/vendor_completions.d
 VERSIONED := $(call SHARED_NAME,.$(VERSION))
 SONAME := $(call SHARED_NAME,.$(SOVERSION))
 ifeq ($(KERNEL),Darwin)
-ORIGIN := @loader_path
+STUB_FLAGS := -Wl,-rpath,@loader_path/../lib -Wl,-rpath,@loader_path
 # The library's install name starts with @rpath, so a program has to name its folder.
 PC_FOR_SYSTEM := -e 's|^Libs: .*|& -Wl,-rpath,$${libdir}|' -e 's|^Libs.private: .*|Libs.private: -framework Security -framework CoreFoundation -liconv|'
 else
-ORIGIN := $$ORIGIN
+# With the old tag, glibc prefers these folders to LD_LIBRARY_PATH, where a library without etcdc may be.
+STUB_FLAGS := -Wl,--disable-new-dtags '-Wl,-rpath,$$ORIGIN/../lib:$$ORIGIN'
 endif
 ifeq ($(KERNEL),Linux)
 INSTALL_STATIC = OBJCOPY='$(OBJCOPY)' packaging/static-library
 else
 INSTALL_STATIC = install -m 644
 endif
-# Where etcdc finds its library: in a tree that may be moved, or beside itself in a wheel. Empty: only where the loader looks.
-# The bar marks the start of LIBDIR, because make's patterns would split it at a space.
-ETCDC_RPATH = $(subst |,,$(subst |$(PREFIX)/,$(ORIGIN)/../,|$(LIBDIR))):$(ORIGIN)
-# One flag for each folder, because macOS does not split at colons.
-RPATH_FLAGS = -Xlinker -rpath -Xlinker '$(subst :,' -Xlinker -rpath -Xlinker ',$(ETCDC_RPATH))'
 # EtcdClientConfig.cmake finds libraries and headers by itself where most have them; other folders are named in it.
 USUAL_LIBDIRS := |lib |lib64 $(addprefix |lib/%-linux-,gnu musl gnueabihf musleabihf)
 ifeq ($(filter $(USUAL_LIBDIRS),$(subst |$(PREFIX)/,|,|$(LIBDIR))),)
@@ -51,16 +47,16 @@ OLD_NAME_INPUT = $(if $(IS_MULTIARCH),-letcd_client,"$(FROM_OLD_NAME_TO_LIBDIR)/
 FROM_OLD_NAME_TO_LIBDIR = $(subst |,,$(subst |$(PREFIX)/,../../../../,|$(LIBDIR)))
 
 .PHONY: install
-install: $(SHARED) ## use: Install the library, etcdc and manuals to PREFIX
+install: $(SHARED) $(PROGRAM) ## use: Install the library, etcdc and manuals to PREFIX
 	@$(MAKE) --no-print-directory install-built
 
 .PHONY: install-built
 install-built: install-library install-etcdc
 	@packaging/install-manuals '$(DESTDIR)$(MAN_DIR)'
 
-.PHONY: install-library
-install-library: install-apiv3 install-apiv3-link install-apiv3-libraries
-	$(MKDIR) '$(DESTDIR)$(LIBDIR)/pkgconfig' '$(DESTDIR)$(INCLUDEDIR)'
+.PHONY: install-shared
+install-shared:
+	$(MKDIR) '$(DESTDIR)$(LIBDIR)/pkgconfig'
 ifeq ($(KERNEL),Darwin)
 	@# Unchanged, because the linker has signed it.
 	install -m 755 '$(SHARED)' '$(DESTDIR)$(LIBDIR)/$(VERSIONED)'
@@ -76,15 +72,20 @@ else
 endif
 	ln -sf $(VERSIONED) '$(DESTDIR)$(LIBDIR)/$(SONAME)'
 	ln -sf $(VERSIONED) '$(DESTDIR)$(LIBDIR)/$(call SHARED_NAME,)'
+	$(FILL_PC) $(PC_FOR_SYSTEM) packaging/etcd_client.pc.in | $(IN_PREFIX) >'$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client.pc'
+	chmod 644 '$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client.pc'
+
+.PHONY: install-library
+install-library: install-shared install-apiv3 install-apiv3-link install-apiv3-libraries
+	$(MKDIR) '$(DESTDIR)$(INCLUDEDIR)'
 	$(INSTALL_STATIC) '$(STATIC)' '$(DESTDIR)$(LIBDIR)/libetcd_client.a'
 	install -m 644 include/*.h* '$(DESTDIR)$(INCLUDEDIR)/'
 	$(MKDIR) '$(DESTDIR)$(PREFIX)/share/etcd_client'
 	install -m 644 packaging/tsan.supp packaging/valgrind.supp '$(DESTDIR)$(PREFIX)/share/etcd_client/'
-	$(FILL_PC) $(PC_FOR_SYSTEM) packaging/etcd_client.pc.in | $(IN_PREFIX) >'$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client.pc'
 	$(MKDIR) '$(DESTDIR)$(CMAKE_DIR)'
 	sed -e '' $(NAME_FOLDERS) packaging/cmake/EtcdClientConfig.cmake >'$(DESTDIR)$(CMAKE_DIR)/EtcdClientConfig.cmake'
 	sed 's|@VERSION@|$(VERSION)|' packaging/cmake/EtcdClientConfigVersion.cmake.in >'$(DESTDIR)$(CMAKE_DIR)/EtcdClientConfigVersion.cmake'
-	chmod 644 '$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client.pc' '$(DESTDIR)$(CMAKE_DIR)'/EtcdClientConfig*.cmake
+	chmod 644 '$(DESTDIR)$(CMAKE_DIR)'/EtcdClientConfig*.cmake
 
 # The headers with the API of etcd-cpp-apiv3, and the files by which builds find them.
 .PHONY: install-apiv3
@@ -121,14 +122,23 @@ ifneq ($(KERNEL),Darwin)
 	$(if $(IS_MULTIARCH),,ln -sf '$(FROM_OLD_NAME_TO_LIBDIR)/$(SONAME)' '$(DESTDIR)$(OLD_NAME_DIR)/lib/$(SONAME)')
 endif
 
-# Compiled here, because its rpath depends on where it is installed.
 .PHONY: install-etcdc
-install-etcdc:
-	$(MKDIR) '$(DESTDIR)$(PREFIX)/bin' '$(DESTDIR)$(MAN_DIR)/man1' \
-		'$(DESTDIR)$(BASH_COMPLETIONS_DIR)' '$(DESTDIR)$(ZSH_COMPLETIONS_DIR)' '$(DESTDIR)$(FISH_COMPLETIONS_DIR)'
-	$(CC) -std=c11 -O2 -Iinclude $(CPPFLAGS) $(CFLAGS) $(sort $(wildcard cli/*.c cli/ctl/*.c cli/migrate/*.c)) $(LDFLAGS) '$(SHARED)' -lm -pthread \
-		$(if $(ETCDC_RPATH),$(RPATH_FLAGS)) -o '$(DESTDIR)$(PREFIX)/bin/etcdc'
+install-etcdc: install-etcdc-data
+	$(MKDIR) '$(DESTDIR)$(PREFIX)/bin'
+	install -m 755 '$(PROGRAM)' '$(DESTDIR)$(PREFIX)/bin/etcdc'
+
+# What a wheel or a gem is made of. The stub finds the bundle in ../lib in a gem, and beside itself in a wheel.
+.PHONY: install-bundle
+install-bundle: install-etcdc-data
+	@$(MAKE) --no-print-directory install-shared SHARED='$(BUNDLE)'
+	$(MKDIR) '$(DESTDIR)$(PREFIX)/bin'
+	$(CC) -O2 $(CPPFLAGS) $(CFLAGS) cli/stub.c $(LDFLAGS) '$(BUNDLE)' $(STUB_FLAGS) -o '$(DESTDIR)$(PREFIX)/bin/etcdc'
 	chmod 755 '$(DESTDIR)$(PREFIX)/bin/etcdc'
+
+.PHONY: install-etcdc-data
+install-etcdc-data:
+	$(MKDIR) '$(DESTDIR)$(MAN_DIR)/man1' \
+		'$(DESTDIR)$(BASH_COMPLETIONS_DIR)' '$(DESTDIR)$(ZSH_COMPLETIONS_DIR)' '$(DESTDIR)$(FISH_COMPLETIONS_DIR)'
 	install -m 644 docs/man/etcdc.1 '$(DESTDIR)$(MAN_DIR)/man1/etcdc.1'
 	install -m 644 cli/completions/etcdc.bash '$(DESTDIR)$(BASH_COMPLETIONS_DIR)/etcdc'
 	install -m 644 cli/completions/etcdc.zsh '$(DESTDIR)$(ZSH_COMPLETIONS_DIR)/_etcdc'

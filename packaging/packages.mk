@@ -18,7 +18,7 @@ deb: ## release: Build the Debian packages into target/deb
 
 # Installs and uses each package in a fresh root. RELEASE=FOLDER skips the build, and TIER=slow runs a short form without a release.
 .PHONY: test-packages
-test-packages: $(if $(IS_LONG),$(if $(RELEASE),,release),staged)
+test-packages: $(if $(IS_LONG),$(if $(RELEASE),,release),build build-bundle)
 ifneq ($(IS_LONG),)
 	scripts/with-etcd tests/install/packages/run '$(or $(RELEASE),target/dist)' $(PARTS)
 else

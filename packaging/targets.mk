@@ -24,7 +24,7 @@ dll: ## use: Build the DLL for Windows, with import libraries and headers
 targets: check-types binaries
 	@for system in $(SYSTEMS); do $(WITH_ETCD) tests/install/targets/run target/systems/$$system/tree; done
 
-# Type-checks the library for Windows, macOS and FreeBSD; nothing is built or run.
+# Type-checks the library and etcdc for Windows, macOS and FreeBSD; nothing is built or run.
 .PHONY: check-types
 check-types:
 	@tests/install/targets/types
@@ -35,8 +35,11 @@ macos:
 	@scripts/rust-target aarch64-apple-darwin
 	@[ -x "$$(rustc --print target-libdir)/../bin/llvm-ar" ] || rustup component add llvm-tools
 	cc=$$(tests/install/targets/macos-compiler); \
-		SDKROOT=$$(dirname "$$cc") CC_aarch64_apple_darwin=$$cc CARGO_TARGET_AARCH64_APPLE_DARWIN_LINKER=$$cc \
-		AR_aarch64_apple_darwin=$$(rustc --print target-libdir)/../bin/llvm-ar cargo build --locked --lib --target aarch64-apple-darwin
+		export SDKROOT=$$(dirname "$$cc") CC_aarch64_apple_darwin=$$cc CARGO_TARGET_AARCH64_APPLE_DARWIN_LINKER=$$cc \
+		AR_aarch64_apple_darwin=$$(rustc --print target-libdir)/../bin/llvm-ar CARGO_BUILD_TARGET=aarch64-apple-darwin; \
+		cargo build --locked --lib; \
+		cargo build --locked --package etcdc; \
+		cargo rustc --locked --package etcdc --lib --crate-type cdylib
 	tests/install/targets/macos '$(TARGET)/aarch64-apple-darwin/debug'
 
 # Runs the Rust unit tests under wine.

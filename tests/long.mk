@@ -32,13 +32,9 @@ valgrind: staged-debug
 	$(WITH_ETCD) scripts/ctest "$(DEBUG_STAGE)" memcheck
 
 # The servers come first, because use_stage forbids downloads.
-test-mixed-clusters: MIXED_PROGRAMS = $(DEBUG_STAGE)-mixed-clusters
-test-mixed-clusters: staged-debug
+test-mixed-clusters: staged-debug etcdc-debug
 	@$(call GET_ETCDS,3.5 $(if $(IS_LONG),3.5.5 3.6 3.7))
-	@mkdir -p "$(MIXED_PROGRAMS)"
-	$(USE_STAGE) "$(DEBUG_STAGE)"; \
-		$(CC) -std=c11 cli/*.c cli/ctl/*.c cli/migrate/*.c $$(pkg-config --cflags --libs etcd_client) -lm -pthread -o "$(MIXED_PROGRAMS)/etcdc"
-	$(USE_STAGE) "$(DEBUG_STAGE)"; PATH="$(MIXED_PROGRAMS):$$PATH" bindings/python/tests/run ../../tests/mixed_clusters
+	$(USE_STAGE) "$(DEBUG_STAGE)"; PATH="$(DEBUG_STAGE)/bin:$$PATH" bindings/python/tests/run ../../tests/mixed_clusters
 
 # Clusters under load.
 
@@ -55,7 +51,7 @@ test-watches:
 test-counter:
 	$(ON_NEWEST_ETCD) ETCD_FAULT_COUNT=$${ETCD_FAULT_COUNT:-100000} $(call HISTORIES,counter::) --nocapture
 
-test-migration: staged-debug
+test-migration: staged-debug etcdc-debug
 	cli/tests/migration/run "$(DEBUG_STAGE)"
 
 test-kine: staged-debug
@@ -89,7 +85,7 @@ test-go-race: staged-debug
 # What users get.
 
 .PHONY: check-optimised test-debian test-newest-rust rustdoc
-check-optimised: etcdc
+check-optimised: staged etcdc
 	scripts/check-abi $(SHARED)
 	scripts/check-glibc $(SHARED)
 	scripts/check-size $(SHARED)
@@ -97,6 +93,8 @@ check-optimised: etcdc
 	! grep -q 'a fault that a test asked for' $(SHARED)
 	@# And only it has the seams of the simulation (test-simulation).
 	! grep -q 'would make the simulation differ' $(SHARED)
+	@# Only etcdc has the feature migrate.
+	! grep -q etcdc-migrate/ $(SHARED)
 	$(WITH_ETCD) env TIER=long scripts/ctest "$(STAGE)" c-memory
 	$(WITH_ETCD) scripts/check-scenarios "$(STAGE)"
 	scripts/check-static-link

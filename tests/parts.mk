@@ -23,6 +23,7 @@ DEBUG_STAGE := $(abspath $(TARGET))/debug/stage
 # For the targets that take the debug library in CI, and the optimised one in their long tier.
 TIER_STAGED := $(if $(IS_LONG),staged,staged-debug)
 TIER_STAGE := $(if $(IS_LONG),$(STAGE),$(DEBUG_STAGE))
+TIER_ETCDC := $(if $(IS_LONG),etcdc,etcdc-debug)
 USE_STAGE = . scripts/use-stage.sh; use_stage
 
 # Cargo's options for the suites $1. With --workspace, all have the same features, so the library is compiled only once.
@@ -66,6 +67,10 @@ test::
 staged-debug:
 	@unset MAKEFLAGS; $(call INSTALL_DEBUG,$(DEBUG_STAGE)) INSTALL_STATIC=cp
 
+.PHONY: etcdc-debug
+etcdc-debug:
+	@unset MAKEFLAGS; program=$$(scripts/build-for-tests etcdc); $(MAKE) --silent install-etcdc PROGRAM="$$program" $(call INTO,$(DEBUG_STAGE))
+
 # The suites of `make test`.
 
 .PHONY: test-unit test-rust-api test-scripted test-real-etcd test-c test-cpp scenarios
@@ -107,7 +112,7 @@ OTHER_SUITES = $(filter-out $(SUITES_WITH_A_TARGET),$(or $(ALL_SUITES),$(error T
 
 .PHONY: test-other-suites test-simulation test-catalogue test-other-etcds
 test-other-suites:
-	$(THREADS) $(call CARGO_TEST,$(call UNIT_TESTS,etcd-test-checker))
+	$(THREADS) $(call CARGO_TEST,$(call UNIT_TESTS,etcd-test-checker etcdc))
 	$(THREADS) $(call CARGO_TEST,$(call RUST_SUITES,$(OTHER_SUITES)),$(SKIP_LONG))
 
 test-simulation:
@@ -159,7 +164,7 @@ test-go-switching: staged-debug
 check-cpp: $(TIER_STAGED)
 	$(WITH_ETCD) scripts/ctest "$(TIER_STAGE)" cpp
 
-check-etcdc: $(TIER_STAGED)
+check-etcdc: $(TIER_STAGED) $(TIER_ETCDC)
 	scripts/ctest "$(TIER_STAGE)" etcdc
 
 check-released: staged-debug

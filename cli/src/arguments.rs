@@ -73,7 +73,7 @@ pub enum Command {
         #[arg(value_name = "COMMAND")]
         words: Vec<OsString>,
     },
-    /// Print a generated file of the source tree
+    /// Print a shell's completion, or the options for the manual page
     #[command(hide = true)]
     Generate { file: generate::File },
 }

@@ -1,18 +1,4 @@
-# The suite etcdc. Each .sh file here is a test, apart from their library expect.sh.
-depend_on_installed(include/etcd_client.h lib/pkgconfig/etcd_client.pc)
-
-# cli/Makefile writes beside the sources, so it gets a copy of them.
-function(add_etcdc folder)
-    add_built(${folder}/etcdc FROM cli/Makefile cli/*.[ch] cli/ctl/*.[ch] cli/migrate/*.[ch]
-        RUN rm -rf "${BUILT}/${folder}"
-        COMMAND cp -R cli "${BUILT}/${folder}"
-        COMMAND env -u MAKEFLAGS "PKG_CONFIG_PATH=${STAGE}/lib/pkgconfig" make --silent --always-make -C "${BUILT}/${folder}" ${ARGN})
-endfunction()
-
-add_etcdc(usual)
-add_etcdc(clang CC=clang CFLAGS=-O0)
-add_tiered_test(built_by_clang slow NEEDS clang/etcdc TOOL clang RUN "${BUILT}/clang/etcdc" --version)
-
+# The suite etcdc, for the program in STAGE. Each .sh file here is a test, apart from their library expect.sh.
 find_names(names cli/tests/*.sh)
 list(REMOVE_ITEM names expect)
 
@@ -23,15 +9,13 @@ function(add_script name tier)
     if(NOT arg_NO_ETCD)
         set(with_etcd scripts/with-etcd)
     endif()
-    add_tiered_test(${name} ${tier} NEEDS usual/etcdc ${arg_UNPARSED_ARGUMENTS}
-        RUN bash cli/tests/run-one "${BUILT}/usual/etcdc" "${STAGE}" ${with_etcd} bash "${script}")
+    add_tiered_test(${name} ${tier} ${arg_UNPARSED_ARGUMENTS} RUN bash cli/tests/run-one "${STAGE}" ${with_etcd} bash "${script}")
     list(REMOVE_ITEM names ${name})
     set(names ${names} PARENT_SCOPE)
 endfunction()
 
-# These two need the most processor time. The second links with the optimised library in target/release, as `make install` does.
+# It needs the most processor time.
 add_script(leaks long TOOL valgrind)
-add_script(installed long NO_ETCD)
 
 add_script(advice slow TOOL openssl)
 add_script(data_format slow TOOL curl)

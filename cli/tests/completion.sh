@@ -29,6 +29,7 @@ etcdc ctl lock --sh|--shared
 etcdc ctl del a --pre|--prefix --prev-kv
 etcdc ctl hi|history
 etcdc ctl import ce|cert.pem
+etcdc ctl snapshot save ce|cert.pem
 etcdc set /a - < ce|cert.pem
 END
 } >"$SCRATCH/etcdc.expected"

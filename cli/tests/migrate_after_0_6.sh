@@ -11,7 +11,7 @@ fi
 . "$(dirname "$0")/migration/directories.sh"
 
 git -C "$checkout" archive $commit cli | tar --extract --directory="$SCRATCH"
-PKG_CONFIG_PATH=$STAGE/lib/pkgconfig env -u MAKEFLAGS make --silent -C "$SCRATCH/cli" CFLAGS=-O0
+PKG_CONFIG_PATH=$STAGE/lib/pkgconfig env -u MAKEFLAGS make --silent -C "$SCRATCH/cli" CFLAGS=-O0 WARNINGS=-std=c11
 released=$SCRATCH/cli/etcdc
 begin() { ETCDC=$released carry 0 --to-v3-root /root "$@"; }
 resume() { carry "$1" --to-v3-root /root "${@:2}"; }

@@ -1,4 +1,4 @@
-# Defines the target etcd_client_cargo, which builds both libraries, and sets `tree` and `headers`.
+# Defines the target etcd_client_cargo, which builds both libraries, and sets `tree`, `headers` and `built`.
 
 set(tree "${PROJECT_BINARY_DIR}/tree")
 set(headers "${PROJECT_SOURCE_DIR}/include")
@@ -55,7 +55,6 @@ elseif(soname AND NOT CMAKE_SYSTEM_NAME STREQUAL "Linux")
     # On Linux, build.rs does this.
     list(APPEND link_flags -Wl,-soname,${soname})
 endif()
-list(TRANSFORM link_flags PREPEND -Clink-arg=)
 
 set(runtime_flag "")
 if(system MATCHES "-musl")

@@ -1,28 +1,27 @@
-# Builds etcdc, and installs it with its manual page and shell completions.
+# Builds etcdc into `tree`, unless that is prebuilt, and installs it with its manual page and shell completions.
 
-if(WIN32)
-    message(FATAL_ERROR "etcdc needs POSIX and does not build for Windows. Switch off ETCD_CLIENT_ETCDC.")
+set(program_name etcdc${CMAKE_EXECUTABLE_SUFFIX})
+set(program "${tree}/bin/${program_name}")
+if(TARGET etcd_client_cargo)
+    file(GLOB_RECURSE sources CONFIGURE_DEPENDS src/*.rs cli/src/*.rs)
+    add_custom_command(OUTPUT "${program}"
+        COMMAND "${CMAKE_COMMAND}" -Dis_etcdc=TRUE -P "${PROJECT_BINARY_DIR}/run-cargo.cmake"
+        COMMAND "${CMAKE_COMMAND}" -E copy "${built}/${program_name}" "${program}"
+        DEPENDS ${sources} build.rs Cargo.toml Cargo.lock cli/Cargo.toml "${PROJECT_BINARY_DIR}/run-cargo.cmake"
+        COMMENT "Building etcdc with cargo"
+        USES_TERMINAL VERBATIM)
+    add_custom_target(etcdc ALL DEPENDS "${program}")
+    # Both builds use one folder of cargo's.
+    add_dependencies(etcdc etcd_client_cargo)
+elseif(NOT EXISTS "${program}")
+    message(FATAL_ERROR "ETCD_CLIENT_PREBUILT names ${tree}, which has no bin/${program_name}. Switch off ETCD_CLIENT_ETCDC.")
 endif()
-
-find_package(Threads REQUIRED)
-file(GLOB sources CONFIGURE_DEPENDS cli/*.c cli/ctl/*.c cli/migrate/*.c)
-add_executable(etcdc ${sources})
-set_target_properties(etcdc PROPERTIES C_STANDARD 11 C_EXTENSIONS OFF UNITY_BUILD OFF)
-target_link_libraries(etcdc PRIVATE $<IF:$<BOOL:${ETCD_CLIENT_SHARED}>,EtcdClient::shared,EtcdClient::static> Threads::Threads m)
 
 if(NOT ETCD_CLIENT_INSTALL)
     return()
 endif()
 
-if(ETCD_CLIENT_SHARED)
-    file(RELATIVE_PATH lib_from_bin "${CMAKE_INSTALL_FULL_BINDIR}" "${CMAKE_INSTALL_FULL_LIBDIR}")
-    if(APPLE)
-        set_property(TARGET etcdc APPEND PROPERTY INSTALL_RPATH "@loader_path/${lib_from_bin}")
-    else()
-        set_property(TARGET etcdc APPEND PROPERTY INSTALL_RPATH "$ORIGIN/${lib_from_bin}")
-    endif()
-endif()
-install(TARGETS etcdc RUNTIME ${runtime})
+install(PROGRAMS "${program}" TYPE BIN ${runtime})
 install(FILES docs/man/etcdc.1 DESTINATION "${CMAKE_INSTALL_MANDIR}/man1" ${runtime})
 set(completion cli/completions/etcdc)
 install(FILES ${completion}.bash DESTINATION "${CMAKE_INSTALL_DATADIR}/bash-completion/completions" RENAME etcdc ${runtime})

@@ -65,7 +65,7 @@ class BundleLibrary(BuildHookInterface[WheelBuilderConfig]):
             sys.exit("libetcd_client: pip can build the library only on Linux and macOS. Install a wheel, or set ETCD_CLIENT_SYSTEM=1.")
         tree = Path(self._work.name, "tree")
         try:
-            subprocess.run([Path(self.root, "packaging/tree"), tree], check=True)
+            subprocess.run([Path(self.root, "packaging/tree"), "--bundle", tree], check=True)
         except subprocess.CalledProcessError:
             sys.exit("libetcd_client: there is no library to put into the package, for the reason above.")
         return tree
@@ -83,7 +83,7 @@ class BundleLibrary(BuildHookInterface[WheelBuilderConfig]):
         files.update({file: f"{name}.dist-info/sboms/{file.name}" for file in sorted(documents.glob("*.cdx.json"))})
         library = tree / library_for(platform)
         files = {library: f"libetcd_client/{library.name}", self._write_location(library): LOCATION, **files}
-        # Windows has no etcdc, and `make install-library` leaves it out.
+        # The tree for Windows has no etcdc, and neither has that of `make install-library`.
         if not (tree / "bin/etcdc").exists():
             return files
         here = Path(self.root, "packaging/python")

@@ -28,7 +28,7 @@ module NativeFiles
       tree = File.join(work, "tree")
       # Otherwise cargo's intermediate files would stay in the installed gem.
       environment = { "CARGO_TARGET_DIR" => ENV.fetch("CARGO_TARGET_DIR", File.join(work, "target")) }
-      system(environment, File.expand_path("../tree", __dir__), tree) or
+      system(environment, File.expand_path("../tree", __dir__), "--bundle", tree) or
         abort "The gem's library could not be built. To use a libetcd_client that is already installed, set ETCD_CLIENT_SYSTEM=1."
       copy(tree, lib)
     end

@@ -8,7 +8,7 @@ from documents import ROOT, blocks_of
 # Where variables of the environment are read.
 SOURCES = ["CMakeLists.txt", "packaging/cmake/*", "packaging/python/*.py", "bindings/python/libetcd_client/**/*.py",
            "bindings/etcd-cpp-api/include/**/*.hpp", "bindings/go/etcd/*_test.go", "bindings/python/tests/**/*.py", "bindings/ruby/test/**/*.rb",
-           "Makefile", "tests/*.mk", "build.rs", "scripts/**/*", "examples-c/**/*.[ch]", "cli/**/*.[ch]", "tests/**/*.rs", "tests/**/*.[ch]", "benches/**/*"]
+           "Makefile", "tests/*.mk", "build.rs", "scripts/**/*", "examples-c/**/*.[ch]", "cli/src/**/*.rs", "tests/**/*.rs", "tests/**/*.[ch]", "benches/**/*"]
 # Names that are no call: the pkg-config packages and the crate.
 NOT_OF_THE_API = {"etcd_client", "etcd_client_apiv3"}
 # Where the packages define their fixtures, such as etcd_server.

@@ -26,12 +26,13 @@ require(re.fullmatch(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ", bill["metadata"]["times
 
 own = bill["metadata"]["component"]
 listed = [own, *bill["components"]]
+ours = [own, *(component for component in listed if component["name"] == "etcdc")]
 for component in listed:
     name = component["name"]
-    require(component["type"] == "library" and bool(name) and bool(component["version"]), f"{name} has a type and a version")
+    require(component["type"] in ("library", "application") and bool(name) and bool(component["version"]), f"{name} has a type and a version")
     require(component["purl"].startswith("pkg:") and bool(component["licenses"][0]["expression"]),
             f"{name} has a package URL and a licence")
-    if component["purl"].startswith("pkg:cargo/") and component is not own:
+    if component["purl"].startswith("pkg:cargo/") and component not in ours:
         require(re.fullmatch("[0-9a-f]{64}", component.get("hashes", [{"content": ""}])[0]["content"]) is not None, f"{name} has its checksum")
 
 references = [component["bom-ref"] for component in listed]
@@ -40,9 +41,9 @@ require(sorted(entry["ref"] for entry in bill["dependencies"]) == sorted(referen
 for entry in bill["dependencies"]:
     require(set(entry["dependsOn"]) <= set(references), f"what {entry['ref']} depends on is in the bill")
 
-# What nothing depends on has no business here, apart from the library itself.
+# What nothing depends on has no business here, apart from the library and etcdc.
 depended_on = {reference for entry in bill["dependencies"] for reference in entry["dependsOn"]}
-require(set(references) - depended_on == {own["bom-ref"]}, "something depends on each component")
+require(set(references) - depended_on <= {component["bom-ref"] for component in ours}, "something depends on each component")
 
 # Cargo.toml's own list is the one thing that was not asked through packaging/crates.py.
 target = own["properties"][0]["value"]
