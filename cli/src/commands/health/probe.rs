@@ -12,6 +12,8 @@ pub const HEALTH_KEY: &str = "/_etcdc_health";
 
 /// What all probes share.
 pub struct Plan<'a> {
+    /// The client of the user's endpoints, which has the login.
+    pub client: &'a Client,
     pub config: &'a Config,
     /// The deadline of all requests.
     pub limit: &'a Context,
@@ -65,7 +67,10 @@ impl Probe {
     }
 
     pub fn run(&mut self, plan: &Plan<'_>) {
-        if let Some(client) = connect(plan.config, &self.urls) {
+        if self.is_proxy() {
+            // It lists only itself, and tells nothing about a cluster with passwords without a login.
+            self.error = self.ask(plan.client, plan).err();
+        } else if let Some(client) = connect(plan.config, &self.urls) {
             self.error = self.ask(&client, plan).err();
         }
         // A proxy lists itself, without an id.

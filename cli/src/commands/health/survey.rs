@@ -81,9 +81,9 @@ impl Survey {
         };
         let member_ids = survey.probes.iter().filter_map(|probe| probe.id).collect();
         let must_avoid_v2 = must_avoid_v2(config, &survey.probes, &protocol_limit);
-        let plan = Plan { config, limit, leader_limit, member_ids, must_avoid_v2 };
-        let details = survey.start_details(client, &endpoints, &plan, wants_details);
-        survey.check(client, &plan);
+        let plan = Plan { client, config, limit, leader_limit, member_ids, must_avoid_v2 };
+        let details = survey.start_details(&endpoints, &plan, wants_details);
+        survey.check(&plan);
         if wants_details || survey.probes.iter().any(|probe| probe.wants_login) {
             survey.take_details(details);
         }
@@ -94,7 +94,8 @@ impl Survey {
         Ok(survey)
     }
 
-    fn start_details(&self, client: &Client, endpoints: &[String], plan: &Plan<'_>, wants_all: bool) -> Details {
+    fn start_details(&self, endpoints: &[String], plan: &Plan<'_>, wants_all: bool) -> Details {
+        let client = plan.client;
         let start_status =
             |client: &Client, url: Option<&str>| client.maintenance().status(url).context(plan.limit).start();
         let mut details = Details::default();
@@ -115,14 +116,14 @@ impl Survey {
         details
     }
 
-    fn check(&mut self, client: &Client, plan: &Plan<'_>) {
+    fn check(&mut self, plan: &Plan<'_>) {
         let has_list = self.has_list();
         thread::scope(|scope| {
             for probe in &mut self.probes {
                 scope.spawn(|| probe.run(plan));
             }
             if has_list {
-                self.writes = try_write(client, plan);
+                self.writes = try_write(plan);
             }
         });
     }
@@ -211,7 +212,8 @@ fn must_avoid_v2(config: &Config, probes: &[Probe], limit: &Context) -> bool {
     client.protocol() == Protocol::V3
 }
 
-fn try_write(client: &Client, plan: &Plan<'_>) -> Writes {
+fn try_write(plan: &Plan<'_>) -> Writes {
+    let client = plan.client;
     if plan.must_avoid_v2 && client.protocol() == Protocol::V2 {
         return Writes::Unsafe;
     }
