@@ -29,3 +29,8 @@ CheckOptions:
   # A program has to define these to get the functions of POSIX.
   - key: bugprone-reserved-identifier.AllowedIdentifiers
     value: _POSIX_C_SOURCE;_XOPEN_SOURCE;_DEFAULT_SOURCE;_GNU_SOURCE
+  # An exception that leaves main is how a test or an example fails.
+  - key: bugprone-exception-escape.CheckMain
+    value: false
+  - key: bugprone-unused-return-value.AllowCastToVoid
+    value: true

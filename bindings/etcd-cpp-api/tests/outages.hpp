@@ -210,7 +210,9 @@ TEST(a_lost_lease_that_check_throws_is_not_printed)
     etcd::SyncClient client(endpoints());
     const std::string log = std::to_string(getpid()) + ".log";
     const int original = dup(STDERR_FILENO);
-    CHECK(dup2(creat(log.c_str(), 0600), STDERR_FILENO) >= 0);
+    const int file = creat(log.c_str(), 0600);
+    if (original < 0 || file < 0) throw std::runtime_error("cannot redirect the standard error to " + log);
+    CHECK(dup2(file, STDERR_FILENO) >= 0);
     const bool has_thrown = throws<std::out_of_range>([&] { etcd::KeepAlive(client, 600, 12345).Check(); });
     dup2(original, STDERR_FILENO);
     CHECK(has_thrown && std::ifstream(log).peek() == EOF);

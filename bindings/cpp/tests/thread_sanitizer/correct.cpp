@@ -75,7 +75,6 @@ static void race()
     other.join();
 }
 
-// NOLINTNEXTLINE(bugprone-exception-escape): an exception is meant to fail the test.
 int main(int count, char** arguments)
 {
     const std::string_view way = count > 1 ? arguments[1] : "all";
