@@ -15,7 +15,7 @@ carry_in_batches() {
     before=$(requests)
     carry 0 /services
     used=$(($(requests) - before))
-    [ "$used" -gt 0 ] && [ "$used" -le "$1" ] || fail "it has sent $used requests"
+    ((used > 0 && used <= $1)) || fail "it has sent $used requests"
 }
 expect_leases() {
     expect test "$(leases /services/ | wc -w)" = 101
