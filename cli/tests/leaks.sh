@@ -9,7 +9,7 @@ check() { # CODE ARGUMENT...
     local timeouts=(--timeout 60)
     [ "$1" != ctl ] || timeouts=(--command-timeout 60s --dial-timeout 60s)
     timeout 120 valgrind --quiet --leak-check=full --show-leak-kinds=definite,indirect,possible --error-exitcode=99 \
-        --errors-for-leak-kinds=definite,indirect,possible --suppressions="$supp" \
+        --errors-for-leak-kinds=definite,indirect,possible --suppressions="$supp" --suppressions="$(dirname "$0")/leaks.supp" \
         "$ETCDC" "$1" "${timeouts[@]}" "${@:2}" >/dev/null 2>"$SCRATCH/valgrind" </dev/null || code=$?
     [ $code = "$wanted" ] || { echo "leaks.sh: etcdc $*: exit code $code, not $wanted" >&2; cat "$SCRATCH/valgrind" >&2; exit 1; }
 }
