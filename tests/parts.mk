@@ -172,7 +172,7 @@ check-released: staged-debug
 
 # The source and the documents.
 
-.PHONY: lint lint-rust lint-scripts test-generated check-docs test-quickstart check-oldest-rust
+.PHONY: lint lint-rust lint-scripts test-generated check-docs test-quickstart
 lint: lint-rust lint-scripts ## develop: Run the linters of all languages
 
 lint-rust:
@@ -192,9 +192,6 @@ check-docs: $(TIER_STAGED)
 test-quickstart: staged-debug
 	tests/install/quickstart
 	$(ON_NEWEST_ETCD) scripts/with-etcd scripts/quickstart "$(DEBUG_STAGE)"
-
-check-oldest-rust:
-	scripts/check-oldest-rust "$(TARGET)/oldest-rust"
 
 .PHONY: coverage
 coverage: ## develop: Show the lines that the Rust suites run, in target/llvm-cov

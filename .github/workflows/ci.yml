@@ -43,9 +43,7 @@ jobs:
             ~/.cache/libetcd_client
             ~/.cache/go-build
             ~/go/pkg/mod
-            target/*/.fingerprint
             target/*/build
-            target/*/deps
           key: ${{ matrix.job }}-${{ hashFiles('Cargo.lock', '.ci/prepare.sh', '**/go.sum', '**/requirements.txt') }}
       - run: .ci/run ${{ matrix.job }}
 

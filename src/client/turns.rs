@@ -182,11 +182,10 @@ impl Turn {
 
 impl Drop for Turn {
     /// A turn that others have overtaken takes an extra permit back.
-    #[allow(deprecated, reason = "the oldest supported Rust lacks try_update, the new name of fetch_update")]
     fn drop(&mut self) {
         let Queue { turns_taken, extra_permits, .. } = &*self.queue;
         if turns_taken.load(Ordering::Relaxed) != self.number
-            && extra_permits.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |count| count.checked_sub(1)).is_ok()
+            && extra_permits.try_update(Ordering::Relaxed, Ordering::Relaxed, |count| count.checked_sub(1)).is_ok()
         {
             self.permit.take().into_iter().for_each(OwnedSemaphorePermit::forget);
         }

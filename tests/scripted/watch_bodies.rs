@@ -141,7 +141,7 @@ fn the_body_of_a_refusal_is_read_to_its_end_and_its_connection_is_used_again() {
 fn a_head_of_a_watch_without_an_end_is_no_answer() {
     let interim = "HTTP/1.1 100 Continue\r\n\r\n".repeat(200_000);
     // reqwest discards interim heads unseen: see `overload::interim_heads_without_an_end_are_no_answer`.
-    let interim = Some(interim).filter(|_| !is_on_reqwest());
+    let interim = (!is_on_reqwest()).then_some(interim);
     for head in interim.into_iter().chain([format!("HTTP/1.1 200 OK\r\nX-Endless: {}", "x".repeat(1 << 20))]) {
         let server = ScriptedServer::always(Reply::raw(head).stall_at(Place::End));
         let failure = fails(&watch(&Client::over_v2(&server.endpoint()), &Watch::default()));

@@ -60,7 +60,7 @@ fn checked(text: &str) -> Result<Vec<Override>> {
         let plain_name = written_name.strip_suffix(ENCODED).unwrap_or(written_name);
         let row = row_of(plain_name).map_err(|error| unknown(&error, plain_name, open_secret))?;
         let may_be_secret = is_secret(row) || matches!(row.name, "endpoints" | "proxy" | "username");
-        open_secret = Some(row.name).filter(|_| may_be_secret);
+        open_secret = may_be_secret.then_some(row.name);
         let written_value = written_value.ok_or_else(|| refusal(row.name, "has no value; write name=value"))?;
         let value = read_value(row, written_value, plain_name != written_name)?;
         try_setting(&mut trial, row, plain_name, &value)?;

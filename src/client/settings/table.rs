@@ -343,7 +343,7 @@ pub const ROWS: &[Row] = &[
         example: "secret",
         variables: "",
         guards: None,
-        set: |config, value| value.text().map(|text| config.tls.set_key_password(Some(text.as_bytes()).filter(|_| !text.is_empty()))),
+        set: |config, value| value.text().map(|text| config.tls.set_key_password(Some(text.as_bytes()).filter(|bytes| !bytes.is_empty()))),
         get: |config| config.tls.shown("key_password"),
     },
     Row {

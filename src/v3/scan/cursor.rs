@@ -300,7 +300,10 @@ impl Cursor {
 
     /// None if the next request covers the whole remainder.
     fn window_end(&self) -> Option<Vec<u8>> {
-        let remaining = Some(self.remaining()).filter(|_| self.windows != Windows::Fail)?;
+        if self.windows == Windows::Fail {
+            return None;
+        }
+        let remaining = self.remaining();
         self.window.end(&self.remainder.key, self.limit(), remaining).filter(|end| contains(&self.remainder, end))
     }
 }

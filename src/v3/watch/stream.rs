@@ -329,7 +329,7 @@ impl Stream {
             (self.last_message_at, self.last_message_at, None);
         if let Some(report @ (Report::Ordered(revision) | Report::Settled(revision))) = self.rounds.end(store_revision)
         {
-            self.current_report = Some(revision).filter(|_| revision >= store_revision || follows_report);
+            self.current_report = (revision >= store_revision || follows_report).then_some(revision);
             self.registered.values().for_each(|subscription| subscription.on_report(report));
         }
     }

@@ -13,7 +13,7 @@ fn statuses() -> Vec<(String, i32)> {
     let defined = header.lines().filter_map(|line| line.strip_prefix("#define ")).filter_map(|line| {
         let (name, number) = line.split_once(' ')?;
         let is_status = name == "ETCD_OK" || name.starts_with("ETCD_ERR_");
-        Some((name.to_owned(), number.parse().ok()?)).filter(|_| is_status)
+        is_status.then_some((name.to_owned(), number.parse().ok()?))
     });
     defined.collect()
 }

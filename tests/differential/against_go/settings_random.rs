@@ -39,7 +39,7 @@ fn random_settings_make_the_same_requests() {
         let mut pick = |from: &[&str]| (*random.choice(from).expect("a choice")).to_owned();
         let is_post = matches!(operation, Operation::CreateInOrder { .. });
         let path = pick(&PATHS) + &pick(if is_post { &CANONICAL_QUERIES } else { &QUERIES });
-        let prefix = Some(pick(&PREFIXES)).filter(|_| operation.key() != "");
+        let prefix = (operation.key() != "").then_some(pick(&PREFIXES));
         let settings = Settings { prefix, username: pick(&NAMES), login: pick(&PASSWORDS) };
         let shown = format!("seed {seed}, endpoint {path}, {settings:?}, {operation:?}");
         let mut config = Config::over_v2(&[our_server.endpoint() + &path]);

@@ -179,12 +179,12 @@ impl Search {
     /// an open write that started later cannot come next.
     fn first(&self, point: &Point) -> (Vec<usize>, u64) {
         let (mut first, mut limit) = (Vec::new(), u64::MAX);
-        for number in point.state.answered.first_missing()..self.answered.len() {
-            if self.answered[number].start > limit {
+        for (number, call) in self.answered.iter().enumerate().skip(point.state.answered.first_missing()) {
+            if call.start > limit {
                 break;
             }
             if !point.state.answered.contains(number) {
-                limit = limit.min(self.answered[number].end);
+                limit = limit.min(call.end);
                 first.push(number);
             }
         }

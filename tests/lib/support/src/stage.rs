@@ -54,8 +54,8 @@ pub fn include_dir() -> PathBuf {
 /// The profile's directory (`target/debug`, `target/release`) in which the running test was built.
 pub fn profile_dir() -> PathBuf {
     let test = std::env::current_exe().expect("the path of the running test");
-    // Older versions of cargo put a test into `deps`, and newer ones into `build/PACKAGE/HASH/out`.
-    let builds = test.ancestors().find(|directory| directory.ends_with("deps") || directory.ends_with("build"));
+    // Cargo puts a test into `build/PACKAGE/HASH/out`.
+    let builds = test.ancestors().find(|directory| directory.ends_with("build"));
     builds.and_then(Path::parent).unwrap_or_else(|| panic!("cargo has not built {}", test.display())).into()
 }
 
@@ -64,12 +64,9 @@ pub fn profile_dir() -> PathBuf {
 /// It is not the copy in the profile's directory, which a build of the tests renews only sometimes.
 pub fn library_path() -> PathBuf {
     let profile = profile_dir();
-    let mut places = vec![profile.join("deps").join(LIBRARY)];
-    if let Ok(builds) = profile.join("build/libetcd_client").read_dir() {
-        places.extend(builds.flatten().map(|build| build.path().join("out").join(LIBRARY)));
-    }
-    places.retain(|path| path.is_file());
-    let newest = places.into_iter().max_by_key(|path| path.metadata().and_then(|file| file.modified()).ok());
+    let builds = profile.join("build/libetcd_client").read_dir().into_iter().flatten().flatten();
+    let places = builds.map(|build| build.path().join("out").join(LIBRARY)).filter(|path| path.is_file());
+    let newest = places.max_by_key(|path| path.metadata().and_then(|file| file.modified()).ok());
     newest.unwrap_or_else(|| panic!("no {LIBRARY} below {}: `cargo build` makes it", profile.display()))
 }
 
