@@ -35,6 +35,8 @@ fn name_the_shared_library() {
                 println!("cargo:rustc-cdylib-link-arg=-Wl,-soname,libetcd_client.so.{number}");
             }
             println!("cargo:rustc-cdylib-link-arg=-Wl,-z,nodelete");
+            // Debuggers find a package's symbols by this id, which only some builds of GCC add by default.
+            println!("cargo:rustc-cdylib-link-arg=-Wl,--build-id");
         }
         Ok("macos") if !built_by_cargo_c() => {
             println!("cargo:rustc-cdylib-link-arg=-Wl,-install_name,@rpath/libetcd_client.{number}.dylib");

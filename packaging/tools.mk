@@ -11,10 +11,9 @@ PACKAGES_release = $(PACKAGES_dll) $(PACKAGES_deb) git gnupg patchelf python3-ve
 PACKAGES_test = $(PACKAGES_build) clang-22 curl g++ iproute2 openssl python3 ruby ruby-ffi
 PACKAGES_ci = $(PACKAGES_test) $(PACKAGES_docs) $(PACKAGES_dll) abigail-tools clang-tidy-22 file fish git haproxy jq libevent-dev \
 	libglib2.0-dev libuv1-dev meson mmdebstrap nftables nginx puma rubocop ruby-async ruby-rspec shellcheck strace valgrind zsh
-# The thread sanitizer needs a second Rust, whose standard library can be built with it, and the LLVM of that Rust.
 PACKAGES_all = $(PACKAGES_ci) $(PACKAGES_release) g++-mingw-w64-x86-64 gcc-aarch64-linux-gnu libc6-dev-arm64-cross \
 	libcurl4-openssl-dev libjson-c-dev lintian llvm musl-tools ninja-build qemu-user unzip wine wine64 \
-	$(call ONLY_DEBIAN_12,cargo-web libclang-rt-22-dev llvm-22 rust-web-src rustc-web)
+	$(call ONLY_DEBIAN_12,libclang-rt-22-dev llvm-22)
 
 FOR := ci
 WANTED_PACKAGES = $(sort $(or $(PACKAGES_$(FOR)),$(error FOR is '$(FOR)', but the groups are build, docs, dll, deb, release, test, ci and all)))

@@ -35,6 +35,12 @@ jobs:
         with:
           go-version-file: bindings/go/go.mod
           cache: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          environment-name: tools
+          create-args: gcc=16 gxx=16 cmake=4.4 python=3.14
+          init-shell: none
+      - run: echo "$MAMBA_ROOT_PREFIX/envs/tools/bin" >>"$GITHUB_PATH"
       - name: Keep the crates, the etcd servers and Go's builds
         uses: actions/cache@v4
         with:

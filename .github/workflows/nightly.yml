@@ -87,6 +87,10 @@ jobs:
         with:
           go-version-file: bindings/go/go.mod
           cache: false
-      - if: matrix.run == 'test-real-etcd TIER=long'
-        uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          environment-name: tools
+          create-args: gcc=16 gxx=16 cmake=4.4 python=3.14
+          init-shell: none
+      - run: echo "$MAMBA_ROOT_PREFIX/envs/tools/bin" >>"$GITHUB_PATH"
       - run: .ci/nightly ${{ matrix.run }}
