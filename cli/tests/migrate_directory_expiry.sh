@@ -60,6 +60,21 @@ expire /full
 expect lacks /full/
 kill_etcd 1
 
+# A follower that is behind reads the TTL again, and so finds the directory gone before it gets to the event.
+v2 set /behind/dead/host host
+follow "$ETCD_ENDPOINTS" /behind
+ctl put /behind/dead/theirs theirs
+set_ttl /behind/dead 6
+wait_until has_said '^TTL left out */behind/dead/'
+freeze_etcd 1
+has_expired() { etcdc --endpoints "$endpoints" --protocol v2 ls "$1"; [ "$code" = 1 ]; }
+wait_until has_expired /behind/dead
+v2 set /behind/later later
+thaw_etcd 1
+wait_until has /behind/later later
+expect has /behind/dead/ theirs
+kill_etcd 1
+
 # A program that has removed the TTL over v3 has switched.
 make_service /lasting
 follow "$ETCD_ENDPOINTS" /lasting

@@ -59,7 +59,9 @@ impl Migration<'_> {
     /// Sets the step and the finding of each slot of a batch that has been read.
     pub fn decide(&self, batch: &mut Batch) {
         for slot in &mut batch.slots {
-            slot.is_outdated = self.is_overtaken(slot) || self.has_vanished(&slot.entry.path, slot.entry.as_of_index);
+            // A removal still applies, because finding that a directory has gone deletes none of its copies.
+            let has_vanished = slot.entry.exists() && self.has_vanished(&slot.entry.path, slot.entry.as_of_index);
+            slot.is_outdated = self.is_overtaken(slot) || has_vanished;
         }
         batch.decide_each(|batch, slot| self.is_live_directory(slot).then(|| self.decide_directory(batch, slot)));
         batch.decide_each(|batch, slot| {
