@@ -1,15 +1,16 @@
-//! All unsafe code: the entry point for a C `main`, the dispositions of signals, and what passes to a child.
+//! All unsafe code: the entry point for a C `main`, the dispositions of signals, and what passes to and from a child.
 
 use std::ffi::{CStr, OsStr, c_char, c_int};
 use std::mem::MaybeUninit;
 use std::os::fd::{FromRawFd, OwnedFd, RawFd};
 use std::os::unix::ffi::OsStrExt;
-use std::os::unix::process::CommandExt;
-use std::process::Command;
+use std::os::unix::process::{CommandExt, ExitStatusExt};
+use std::process::{Command, ExitStatus};
 use std::{io, ptr, slice};
 
+use nix::errno::Errno;
 use nix::sys::signal::SigSet;
-use nix::unistd::{getpid, getppid};
+use nix::unistd::{Pid, getpid, getppid};
 
 /// Runs `etcdc`, and returns its exit code.
 ///
@@ -61,6 +62,14 @@ pub fn bind_to_this_process(program: &mut Command) {
     };
     // SAFETY: the closure only makes system calls, which are safe between fork and exec.
     unsafe { program.pre_exec(prepare) };
+}
+
+/// Takes any child that has ended, without waiting. nix would lose one that a real-time signal has ended.
+pub fn collect_child() -> nix::Result<Option<(Pid, ExitStatus)>> {
+    let mut status = 0;
+    // SAFETY: the call only fills `status`.
+    let child = Errno::result(unsafe { libc::waitpid(-1, &raw mut status, libc::WNOHANG) })?;
+    Ok((child != 0).then(|| (Pid::from_raw(child), ExitStatus::from_raw(status))))
 }
 
 pub fn is_ignored(signal: c_int) -> bool {

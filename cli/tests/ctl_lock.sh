@@ -131,6 +131,13 @@ is_free unread || fail "SIGPIPE has left the lock behind"
 
 etcdc ctl lock missing ./no-such-program; expect_code 1; expect_err_has "cannot run ./no-such-program"
 
+# A real-time signal ends the program like any other, and its children with it.
+hold realtime 600 "$family"
+read -r _ _ shell <realtime.pids
+kill -RTMIN "$shell"
+finish realtime; expect_code $((128 + $(kill -l RTMIN)))
+expect_none_left realtime
+
 for waiter in "${waiters[@]}"; do wait "$waiter"; done
 unset "holders[KILL]"
 kill -CONT "${holders[STOP]}"

@@ -6,11 +6,10 @@
 use std::fs::{self, OpenOptions};
 use std::io;
 use std::os::unix::fs::OpenOptionsExt;
-use std::os::unix::process::CommandExt;
+use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::process::Command;
 
 use nix::sys::signal::{Signal, kill, killpg};
-use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
 use nix::unistd::{Pid, getpid};
 
 use super::orders::End;
@@ -58,14 +57,13 @@ impl ProcessTree {
     /// Collects the processes that have ended, without waiting. Returns whether any is left.
     pub fn reap(&mut self) -> bool {
         let has_children = loop {
-            let (process, end) = match waitpid(None, Some(WaitPidFlag::WNOHANG)) {
-                Ok(WaitStatus::Exited(process, status)) => (process, End::Exit(status)),
-                Ok(WaitStatus::Signaled(process, signal, _)) => (process, End::Signal(signal as i32)),
+            match unix::collect_child() {
+                Ok(Some((process, status))) if process == self.program && self.end.is_none() => {
+                    self.end = status.code().map(End::Exit).or(status.signal().map(End::Signal));
+                }
+                Ok(Some(_)) => {}
                 Err(nix::Error::ECHILD) => break false,
-                _ => break true,
-            };
-            if process == self.program {
-                self.end.get_or_insert(end);
+                Ok(None) | Err(_) => break true,
             }
         };
         match self.reach {
