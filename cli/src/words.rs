@@ -54,6 +54,13 @@ pub fn first_argument(root: &Command, words: &[OsString]) -> Option<usize> {
     })
 }
 
+/// Whether the next word may be the value of a long option that no command has.
+fn ends_with_unknown_option(root: &Command, words: &[OsString]) -> bool {
+    let Some(Item::Option(None, [word])) = items(root, words).last() else { return false };
+    let word = word.as_encoded_bytes();
+    word.starts_with(b"--") && !word.contains(&b'=')
+}
+
 /// A command line, without the program's name, divided into its commands and the rest.
 pub struct Line<'a> {
     /// The last command that it names, or the root.
@@ -77,6 +84,10 @@ impl<'a> Line<'a> {
         {
             let word = line.rest.remove(position);
             let Some(found) = find(line.command, &word) else {
+                // It may be the password of a mistaken option, which clap then refuses by its name.
+                if line.rest.get(..position).is_some_and(|before| ends_with_unknown_option(root, before)) {
+                    continue;
+                }
                 line.unknown = Some(word.to_string_lossy().into_owned());
                 break;
             };

@@ -15,6 +15,7 @@ get a --prefx|did you mean --prefix?
 get a -prefix|did you mean --prefix?
 get a --keys|did you mean --keys-only?
 --endpoint=a get a|unknown flag: --endpoint; did you mean --endpoints?
+--pasword secret get a|unknown flag: --pasword; did you mean --password?
 put a --prefx|put -- before an argument
 frobnicate|'etcdc ctl --help' lists them
 END

@@ -26,6 +26,8 @@ wrong "migrate has no option --protocol" migrate --protocol v2
 wrong "belong to a --to, which is missing" migrate --to-cacert ca.pem
 wrong "that of etcdctl is 'etcdc ctl put'" put a b --prev-kv
 wrong "The options of etcdctl belong to 'etcdc ctl'" get a --prefix
+wrong "unexpected argument '--password'" --user root --password secret get /a
+[[ $err != *secret* ]] || fail "the message has the password"
 wrong "Usage: etcdc get <KEY>" get
 wrong "unexpected argument '/b'" get /a /b
 wrong "Usage: etcdc set <KEY> <VALUE>" set /a
