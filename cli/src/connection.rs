@@ -152,7 +152,11 @@ impl Settings {
             return Err(Failure::usage(format_args!("{source}: {why}")));
         }
         let given = variable("ETCD_PASSWORD")?;
-        let password = given.clone().or_else(|| input::ask_password(&user)).ok_or_else(|| {
+        let password = match given.clone() {
+            None => input::ask_password(&user).map_err(Failure::usage)?,
+            given => given,
+        };
+        let password = password.ok_or_else(|| {
             let why = format!("there is no terminal to ask for the password of '{}'", escaped(&user));
             Failure::usage(format_args!("{source}: {why}: set ETCD_PASSWORD"))
         })?;

@@ -27,9 +27,42 @@ pub fn value() -> Result<Vec<u8>, String> {
     }
 }
 
-/// Asks at the terminal, without echo. None if there is no terminal.
-pub fn ask_password(owner: &str) -> Option<String> {
-    rpassword::prompt_password(format!("Password of {owner}: ")).ok()
+/// Asks at the terminal, without echo. None if there is no terminal. The error is a whole message.
+pub fn ask_password(owner: &str) -> Result<Option<String>, String> {
+    match prompt(format!("Password of {owner}: ")) {
+        Ok(password) => Ok(Some(password)),
+        Err(error) if error.raw_os_error().is_some() => Ok(None),
+        // After Ctrl-D, stdin must not stand in for the terminal. It has the command's data, or shows what is typed.
+        Err(error) => Err(format!("the password cannot be read from the terminal: {error}")),
+    }
+}
+
+/// rpassword switches the echo off only after its prompt, which a script answers at once. And it sends the SIGINT of Ctrl-C
+/// only to this thread, so a script would go on with its next command.
+#[cfg(unix)]
+fn prompt(text: String) -> io::Result<String> {
+    use nix::sys::signal::{SigSet, SigmaskHow, Signal, killpg};
+    use nix::sys::termios::{LocalFlags, SetArg, tcgetattr, tcsetattr};
+
+    let terminal = File::open("/dev/tty")?;
+    let shown = tcgetattr(&terminal)?;
+    let mut hidden = shown.clone();
+    hidden.local_flags.remove(LocalFlags::ECHO | LocalFlags::ICANON | LocalFlags::ISIG);
+    tcsetattr(&terminal, SetArg::TCSANOW, &hidden)?;
+    // That signal has to wait until the echo is back.
+    let mask = SigSet::from(Signal::SIGINT).thread_swap_mask(SigmaskHow::SIG_BLOCK)?;
+    let typed = rpassword::prompt_password(text);
+    tcsetattr(&terminal, SetArg::TCSANOW, &shown).ok();
+    if typed.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::Interrupted) {
+        killpg(nix::unistd::getpgrp(), Signal::SIGINT).ok();
+    }
+    mask.thread_set_mask()?;
+    typed
+}
+
+#[cfg(windows)]
+fn prompt(text: String) -> io::Result<String> {
+    rpassword::prompt_password(text)
 }
 
 /// Reads a line of stdin, and nothing beyond it. None if stdin has ended. The error is a whole message.

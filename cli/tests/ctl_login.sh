@@ -27,9 +27,10 @@ without_terminal() {
 # on_terminal SCRIPT [PROMPT ANSWER]...: fills $out with what the terminal has shown.
 on_terminal() {
     ran=$1
-    out=$(timeout 60 python3 -c 'import os, pty, sys
+    out=$(timeout 60 python3 -c 'import os, pty, signal, sys
 child, terminal = pty.fork()
 if child == 0:
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
     os.execvp("sh", ["sh", "-c", sys.argv[1] + "; echo finished"])
 for prompt, answer in zip(sys.argv[2::2] + ["finished"], sys.argv[3::2] + [""]):
     shown = b""
@@ -64,6 +65,13 @@ etcdc ctl --user 'root:a b' --password '' get k; expect_code 0
 # shellcheck disable=SC2016 # the terminal's shell expands it
 {
     on_terminal 'echo next-line | { "$ETCDC" ctl --user root get k; cat; }' 'Password of root: ' 'a b'; expect_out_has next-line
+    [[ $out != *'a b'* ]] || fail "the terminal has shown the password"
+    # Ctrl-C reaches the script too, and the echo comes back.
+    on_terminal 'trap "echo interrupted" INT; "$ETCDC" ctl --user root get k; echo "code $?"; stty -a' 'Password of root: ' $'\x03'
+    expect_out_has interrupted; expect_out_has "code 130"; expect_out_has " echo "
+    # Ctrl-D gives up. The line of stdin must not become somebody's password.
+    on_terminal 'echo data | { "$ETCDC" ctl --user root get k; cat; }' 'Password of root: ' $'\x04'
+    expect_out_has "cannot be read from the terminal"; expect_out_has data
     on_terminal '"$ETCDC" ctl --user root make-mirror "$ETCDCTL_ENDPOINTS" --dest-user root' \
         'Password of root at the destination: ' 'a b' 'Password of root: ' wrong
     expect_out_has "Error: etcdserver: authentication failed"

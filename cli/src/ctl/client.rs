@@ -239,7 +239,7 @@ pub fn log_in(config: Config, user: Option<&Given>, password: Option<&Given>, or
 
 /// Asks at the terminal, or without one reads a line of stdin. None if that has ended.
 pub fn read_password(owner: &str) -> Result<Option<String>> {
-    match input::ask_password(owner) {
+    match input::ask_password(owner).map_err(Failure::arguments)? {
         Some(password) => Ok(Some(password)),
         None => input::password_from_stdin().map_err(Failure::arguments),
     }

@@ -49,9 +49,8 @@ fn log_in(settings: &mut Settings, user: &str) -> Result<()> {
         return Err(refuse("takes the name alone, without a colon; the password is asked for, or read from stdin"));
     }
     let is_asked = io::stdin().is_terminal();
-    let password =
-        if is_asked { input::ask_password(user) } else { input::password_from_stdin().map_err(|why| refuse(&why))? };
-    let Some(password) = password else {
+    let password = if is_asked { input::ask_password(user) } else { input::password_from_stdin() };
+    let Some(password) = password.map_err(|why| refuse(&why))? else {
         return Err(refuse(&format!("the password of '{}' is missing: give it as a line on stdin", escaped(user))));
     };
     settings.config = settings.config.clone().credentials(user, &password);
