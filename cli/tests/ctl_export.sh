@@ -138,6 +138,10 @@ printf '%2000000s' '' >&3
 kill $!; code=0; wait $! || code=$?
 err=$(<stopped); expect_code 5; expect_err_has "wrote 1024 keys"
 
+code=0; ran="etcdc ctl export >&-"
+err=$("$ETCDC" ctl export twice 2>&1 >&-) || code=$?
+expect_code 6; expect_err_has "the output cannot be written"
+
 # An export that waits for its reader stays at its revision, or fails if that has been compacted.
 export_around() { "$ETCDC" ctl export many/ --max-recv-bytes 30000 2>err | { read -r; "$@" >/dev/null; tail -n 1; }; }
 change() { "$ETCDC" ctl put many/01024 "$1" -w fields | sed -n 's/^"Revision" : //p'; }

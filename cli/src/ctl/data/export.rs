@@ -31,7 +31,9 @@ const MAX_WRITE_BYTES: usize = 4096;
 static HAS_OUTPUT: AtomicBool = AtomicBool::new(false);
 
 pub fn run(ctl: &Ctl, export: &Export) -> Result {
-    let mut output = Output::new().map_err(Failure::of_system)?;
+    // This comes first, because the socket for the signals would take the place of a closed stdout.
+    let stdout = as_file(io::stdout())?;
+    let mut output = Output::new(stdout).map_err(Failure::of_system)?;
     let result = write_keys(ctl, export, &mut output);
     if result.is_err() {
         begin_unfinished();
@@ -125,10 +127,10 @@ struct Output {
 }
 
 impl Output {
-    fn new() -> io::Result<Output> {
+    fn new(file: File) -> io::Result<Output> {
         signals::before_the_end(begin_unfinished)?;
         Ok(Output {
-            file: as_file(io::stdout())?,
+            file,
             #[cfg(unix)]
             is_too_large: signals::flag(if crate::unix::is_ignored(libc::SIGXFSZ) {
                 vec![]
