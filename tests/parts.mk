@@ -106,7 +106,7 @@ scenarios: staged-debug
 
 SIMULATED_SUITES := timing seeds schedules command
 DIFFERENTIAL_SUITES := against_go against_model against_v2
-SUITES_WITH_A_TARGET := scripted real_etcd rust_api catalogue histories recovery deployments availability $(SIMULATED_SUITES) $(DIFFERENTIAL_SUITES)
+SUITES_WITH_A_TARGET := scripted real_etcd rust_api rust_quickstart catalogue histories recovery deployments availability $(SIMULATED_SUITES) $(DIFFERENTIAL_SUITES)
 ALL_SUITES = $(shell cargo metadata --no-deps --format-version=1 | jq --raw-output '.packages[].targets[] | select(.kind == ["test"]).name')
 OTHER_SUITES = $(filter-out $(SUITES_WITH_A_TARGET),$(or $(ALL_SUITES),$(error This target needs jq, which `make tools` installs)))
 

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, KvPut, KvResult};
-use etcd_test_support::{Gate, GrpcReply, ScriptedGrpc, holds_unless_stalled};
+use etcd_test_support::{Gate, GrpcReply, ScriptedGrpc, holds_unless_stalled, wait_until};
 
 use super::server::{answer, answering, connect, count, method, replying};
 use crate::logins::{AUTHENTICATE, UNAUTHENTICATED, logins, token};
@@ -97,9 +97,11 @@ fn a_short_deadline_or_header_timeout_is_kept() {
         holds_unless_stalled("the call ends in time", Duration::from_millis(5), || {
             let server = replying("Put", GrpcReply::silence());
             let client = V3.client_with(&[server.endpoint()], |config| config.header_timeout_ms(header_timeout_ms));
-            let (is_connected, started) = (client.kv().get("k").is_ok(), Instant::now());
+            // On a busy machine, the first answer can take longer than so short a header timeout.
+            wait_until("the client is connected", || client.kv().get("k").is_ok());
+            let started = Instant::now();
             client.kv_with(Some(&Context::with_timeout_ms(deadline_ms))).put("k", "v").expect_err("no answer");
-            is_connected && started.elapsed() < Duration::from_millis(45)
+            started.elapsed() < Duration::from_millis(45)
         });
     }
 }
