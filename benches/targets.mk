@@ -27,7 +27,7 @@ measure-v3-member:
 	benches/drivers/v3 --one-member
 
 measure-batching measure-contention measure-scan measure-locks measure-options: measure-%:
-	$(BUILD) && benches/drivers/$* "$(BUILT)"
+	$(BUILD) library && benches/drivers/$* "$(BUILT)"
 
 # INSTALLED=PREFIX skips the build. ROWS, SEED and ROUNDS are the driver's options.
 measure-breadth: $(if $(INSTALLED),,staged)

@@ -44,7 +44,7 @@ def has_package(name):
 
 def build_library() -> Path:
     """The build that users get."""
-    subprocess.run(["make", "--silent", "build"], check=True, cwd=REPOSITORY)
+    subprocess.run(["packaging/compile", "library"], check=True, cwd=REPOSITORY)
     return LIBRARY
 
 
