@@ -126,7 +126,7 @@ impl Error {
 
     /// Whether no endpoint gave a usable response, for any reason but the call's deadline.
     pub fn is_unreachable(&self) -> bool {
-        (Status::Cluster.number()..Status::Api.number()).contains(&self.0.status().number())
+        self.0.status().is_unreachable()
     }
 
     /// Whether waiting can cure this error of a watcher, so that the program should read again. It does not tell whether

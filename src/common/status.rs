@@ -72,3 +72,10 @@ statuses! {
     Panic = 901, c"ETCD_ERR_PANIC", c"a bug in the library was caught; the client is not usable any more";
     Internal = 902, c"ETCD_ERR_INTERNAL", c"an internal error of the library";
 }
+
+impl Status {
+    /// Whether no endpoint gave a usable response, for any reason but the call's deadline.
+    pub fn is_unreachable(self) -> bool {
+        (Status::Cluster.number()..Status::Api.number()).contains(&self.number())
+    }
+}

@@ -127,9 +127,8 @@ pub fn is_worth_repeating(error: &CallError) -> bool {
     }
     let is_passing_refusal = [TooManyRequests, LeaseExists, LeaseNotFound].iter().any(|code| code.is_in(error))
         || [api_code::RAFT_INTERNAL, api_code::LEADER_ELECT].iter().any(|code| has_api_code(error, *code));
-    let is_unreachable = (Status::Cluster.number()..Status::Api.number()).contains(&error.status().number());
     is_passing_refusal
-        || is_unreachable
+        || error.status().is_unreachable()
         || error.status() == Status::DeadlineExceeded
         || error.outcome() != Outcome::NotApplied
 }
