@@ -21,8 +21,6 @@ from .errors import Error, Outcome
 from .key_values import KeyValue, KVResponse
 from .locks import LockBase
 
-# The key type of a Mapping is invariant, so Mapping[Value, Value] would refuse a dict[str, str].
-
 _WORD = "Q" if sizeof(c_void_p) == 8 else "I"
 _SINGLE = str, bytes, bytearray, memoryview
 
@@ -84,6 +82,7 @@ def _take_found(decode: bool, future: Handle) -> list[KeyValue | None]:
     return [kv if kv.key else None for kv in named_tuples(KeyValue, *columns(block, count, 6, decode))]
 
 
+# The key type of a Mapping is invariant, so Mapping[Value, Value] would refuse a dict[str, str].
 def _split[Key: Value](mapping: Mapping[Key, Value] | Iterable[tuple[Value, Value]]) -> tuple[list[Value], list[Value]]:
     if isinstance(mapping, _SINGLE):
         raise TypeError(f"mapping: has to be a mapping or an iterable of pairs, not {type(mapping).__name__}")
