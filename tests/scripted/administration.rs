@@ -1,10 +1,11 @@
 //! Every call of the members and auth APIs, and what is promised for all of them.
 
-use etcd_client::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, Failure};
+use etcd_client::admin::Permission;
+use etcd_client::{Client, Context, Error, ErrorKind, Outcome, Output};
+use etcd_test_clients::{client_over_v2, config_over_v2, kinds, ms, starting_at_first};
 use etcd_test_support::{Place, Reply, Request, ScriptedServer, refused_endpoint};
 
-type Run = fn(&Client, Option<&Context>) -> Result<(), Failure>;
+type Run = fn(&Client, Option<&Context>) -> Result<(), Error>;
 
 pub(crate) struct Call {
     pub(crate) name: &'static str,
@@ -12,7 +13,7 @@ pub(crate) struct Call {
     line: &'static str,
     body: &'static str,
     success: (u16, &'static str),
-    pub(crate) status: i32,
+    kind: ErrorKind,
     pub(crate) run: Run,
 }
 
@@ -33,6 +34,13 @@ impl Call {
     }
 }
 
+fn run<T: Output>(call: etcd_client::Call<T>, context: Option<&Context>) -> Result<(), Error> {
+    match context {
+        Some(context) => call.context(context).wait().map(drop),
+        None => call.wait().map(drop),
+    }
+}
+
 fn line(request: &Request) -> String {
     format!("{} {}", request.method, request.target)
 }
@@ -47,72 +55,72 @@ pub(crate) const CALLS: &[Call] = &[
         line: "GET /v2/members",
         body: "",
         success: (200, r#"{"members":[]}"#),
-        status: ETCD_ERR_MEMBERS,
-        run: |c, x| c.members_list(x).map(drop),
+        kind: ErrorKind::Members,
+        run: |client, context| run(client.members().list(), context),
     },
     Call {
         name: "members leader",
         line: "GET /v2/members/leader",
         body: "",
         success: (200, MEMBER),
-        status: ETCD_ERR_MEMBERS,
-        run: |c, x| c.members_leader(x).map(drop),
+        kind: ErrorKind::Members,
+        run: |client, context| run(client.members().leader(), context),
     },
     Call {
         name: "members add",
         line: "POST /v2/members",
         body: r#"{"peerURLs":["http://a:1"]}"#,
         success: (201, MEMBER),
-        status: ETCD_ERR_MEMBERS,
-        run: |c, x| c.members_add(x, " http://a:1 ").map(drop),
+        kind: ErrorKind::Members,
+        run: |client, context| run(client.members().add([" http://a:1 "]), context),
     },
     Call {
         name: "members remove",
         line: "DELETE /v2/members/1",
         body: "",
         success: (204, ""),
-        status: ETCD_ERR_MEMBERS,
-        run: |c, x| c.members_remove(x, "1"),
+        kind: ErrorKind::Members,
+        run: |client, context| run(client.members().remove(1), context),
     },
     Call {
         name: "members update",
         line: "PUT /v2/members/1",
         body: r#"{"peerURLs":["http://a:1","http://b:1"]}"#,
         success: (204, ""),
-        status: ETCD_ERR_MEMBERS,
-        run: |c, x| c.members_update(x, "1", &["http://b:1", " http://a:1"]),
+        kind: ErrorKind::Members,
+        run: |client, context| run(client.members().update(1, ["http://b:1", " http://a:1"]), context),
     },
     Call {
         name: "auth enable",
         line: "PUT /v2/auth/enable",
         body: "",
         success: (200, ""),
-        status: ETCD_ERR_AUTH,
-        run: |c, x| c.auth_with(x).enable(),
+        kind: ErrorKind::Auth,
+        run: |client, context| run(client.auth().enable(), context),
     },
     Call {
         name: "auth disable",
         line: "DELETE /v2/auth/enable",
         body: "",
         success: (200, ""),
-        status: ETCD_ERR_AUTH,
-        run: |c, x| c.auth_with(x).disable(),
+        kind: ErrorKind::Auth,
+        run: |client, context| run(client.auth().disable(), context),
     },
     Call {
         name: "auth status",
         line: "GET /v2/auth/enable",
         body: "",
         success: (200, r#"{"enabled":true}"#),
-        status: ETCD_ERR_AUTH,
-        run: |c, x| c.auth_with(x).status().map(drop),
+        kind: ErrorKind::Auth,
+        run: |client, context| run(client.auth().is_enabled(), context),
     },
     Call {
         name: "user add",
         line: "PUT /v2/auth/users/bob",
         body: r#"{"user":"bob","password":"p\u003c\u0026w","roles":null}"#,
         success: (201, USER),
-        status: ETCD_ERR_AUTH,
-        run: |c, x| c.auth_with(x).user_add("bob", "p<&w"),
+        kind: ErrorKind::Auth,
+        run: |client, context| run(client.users().add("bob", "p<&w"), context),
     },
     Call {
         name: "user change password",
@@ -122,80 +130,80 @@ pub(crate) const CALLS: &[Call] = &[
             r#""grant":["libetcd_client-no-such-role"],"revoke":["libetcd_client-no-such-role"]}"#
         ),
         success: (200, USER),
-        status: ETCD_ERR_AUTH,
-        run: |c, x| c.auth_with(x).user_change_password("bob", "pw"),
+        kind: ErrorKind::Auth,
+        run: |client, context| run(client.users().change_password("bob", "pw"), context),
     },
     Call {
         name: "user remove",
         line: "DELETE /v2/auth/users/bob",
         body: "",
         success: (200, ""),
-        status: ETCD_ERR_AUTH,
-        run: |c, x| c.auth_with(x).user_remove("bob"),
+        kind: ErrorKind::Auth,
+        run: |client, context| run(client.users().remove("bob"), context),
     },
     Call {
         name: "user get",
         line: "GET /v2/auth/users/bob",
         body: "",
         success: (200, USER),
-        status: ETCD_ERR_AUTH,
-        run: |c, x| c.auth_with(x).user_get("bob").map(drop),
+        kind: ErrorKind::Auth,
+        run: |client, context| run(client.users().roles("bob"), context),
     },
     Call {
         name: "user list",
         line: "GET /v2/auth/users",
         body: "",
         success: (200, r#"{"users":null}"#),
-        status: ETCD_ERR_AUTH,
-        run: |c, x| c.auth_with(x).user_list().map(drop),
+        kind: ErrorKind::Auth,
+        run: |client, context| run(client.users().list(), context),
     },
     Call {
         name: "user grant",
         line: "PUT /v2/auth/users/bob",
         body: r#"{"user":"bob","roles":null,"grant":["r","s"]}"#,
         success: (200, USER),
-        status: ETCD_ERR_AUTH,
-        run: |c, x| c.auth_with(x).user_grant("bob", &["r", "s"]),
+        kind: ErrorKind::Auth,
+        run: |client, context| run(client.users().grant("bob", ["r", "s"]), context),
     },
     Call {
         name: "user revoke",
         line: "PUT /v2/auth/users/bob",
         body: r#"{"user":"bob","roles":null,"revoke":["r"]}"#,
         success: (200, USER),
-        status: ETCD_ERR_AUTH,
-        run: |c, x| c.auth_with(x).user_revoke("bob", &["r"]),
+        kind: ErrorKind::Auth,
+        run: |client, context| run(client.users().revoke("bob", ["r"]), context),
     },
     Call {
         name: "role add",
         line: "PUT /v2/auth/roles/r",
         body: ROLE,
         success: (201, ROLE),
-        status: ETCD_ERR_AUTH,
-        run: |c, x| c.auth_with(x).role_add("r"),
+        kind: ErrorKind::Auth,
+        run: |client, context| run(client.roles().add("r"), context),
     },
     Call {
         name: "role remove",
         line: "DELETE /v2/auth/roles/r",
         body: "",
         success: (200, ""),
-        status: ETCD_ERR_AUTH,
-        run: |c, x| c.auth_with(x).role_remove("r"),
+        kind: ErrorKind::Auth,
+        run: |client, context| run(client.roles().remove("r"), context),
     },
     Call {
         name: "role get",
         line: "GET /v2/auth/roles/r",
         body: "",
         success: (200, ROLE),
-        status: ETCD_ERR_AUTH,
-        run: |c, x| c.auth_with(x).role_get("r").map(drop),
+        kind: ErrorKind::Auth,
+        run: |client, context| run(client.roles().paths("r"), context),
     },
     Call {
         name: "role list",
         line: "GET /v2/auth/roles",
         body: "",
         success: (200, r#"{"roles":null}"#),
-        status: ETCD_ERR_AUTH,
-        run: |c, x| c.auth_with(x).role_list().map(drop),
+        kind: ErrorKind::Auth,
+        run: |client, context| run(client.roles().list(), context),
     },
     Call {
         name: "role grant",
@@ -205,8 +213,8 @@ pub(crate) const CALLS: &[Call] = &[
             r#""grant":{"kv":{"read":["/a/*","/b"],"write":null}}}"#
         ),
         success: (200, ROLE),
-        status: ETCD_ERR_AUTH,
-        run: |c, x| c.auth_with(x).role_grant("r", &["/a/*", "/b"], 0),
+        kind: ErrorKind::Auth,
+        run: |client, context| run(client.roles().grant_paths("r", ["/a/*", "/b"], Permission::Read), context),
     },
     Call {
         name: "role revoke",
@@ -216,8 +224,8 @@ pub(crate) const CALLS: &[Call] = &[
             r#""revoke":{"kv":{"read":["/a"],"write":["/a"]}}}"#
         ),
         success: (200, ROLE),
-        status: ETCD_ERR_AUTH,
-        run: |c, x| c.auth_with(x).role_revoke("r", &["/a"], 2),
+        kind: ErrorKind::Auth,
+        run: |client, context| run(client.roles().revoke_paths("r", ["/a"], Permission::ReadWrite), context),
     },
 ];
 
@@ -234,7 +242,7 @@ fn count(server: &ScriptedServer, call: &Call) -> usize {
 fn the_wire_is_that_of_go() {
     for call in CALLS {
         let server = call.server(|| None);
-        (call.run)(&Client::over_v2(&server.endpoint()), None).expect(call.name);
+        (call.run)(&client_over_v2(&server.endpoint()), None).expect(call.name);
         let request = last(&server);
         assert_eq!((&*line(&request), request.text()), (call.line, call.body), "{}", call.name);
         // As Go's, the two lists say what they would send if they sent something.
@@ -252,7 +260,7 @@ fn the_path_of_an_endpoint_comes_first() {
             "GET" if status == 201 => Reply::json(404, r#"{"message":"auth: User bob does not exist."}"#),
             _ => Reply::json(status, body),
         });
-        (call.run)(&Client::over_v2(&format!("{}/pfx/", server.endpoint())), None).expect(call.name);
+        (call.run)(&client_over_v2(&format!("{}/pfx/", server.endpoint())), None).expect(call.name);
         let expected = call.line.replace(" /v2", " /pfx/v2");
         assert_eq!(line(&last(&server)), expected, "{}", call.name);
     }
@@ -262,7 +270,7 @@ fn the_path_of_an_endpoint_comes_first() {
 fn every_request_has_the_credentials() {
     for call in CALLS {
         let server = call.server(|| None);
-        let client = Config::over_v2(&[server.endpoint()]).credentials("user", "pass").build();
+        let client = Client::new(config_over_v2(&[server.endpoint()]).credentials("user", "pass")).expect("a client");
         (call.run)(&client, None).expect(call.name);
         for request in server.requests() {
             assert_eq!(request.header("authorization"), Some("Basic dXNlcjpwYXNz"), "{}", call.name);
@@ -272,18 +280,19 @@ fn every_request_has_the_credentials() {
 
 #[test]
 fn a_write_that_may_have_been_acted_on_is_never_sent_twice() {
-    let endings: [(fn() -> Reply, i32); 4] = [
-        (|| Reply::new(500), ETCD_ERR_HTTP_STATUS),
-        (|| Reply::json(503, r#"{"message":"During election"}"#), ETCD_ERR_NO_LEADER),
-        (|| Reply::hang_up(), ETCD_ERR_IO),
-        (|| Reply::json(200, "{\"user\":\"bob\"}").close_at(Place::MidBody), ETCD_ERR_IO),
+    let endings: [(fn() -> Reply, ErrorKind); 4] = [
+        (|| Reply::new(500), ErrorKind::HttpStatus),
+        (|| Reply::json(503, r#"{"message":"During election"}"#), ErrorKind::NoLeader),
+        (|| Reply::hang_up(), ErrorKind::Io),
+        (|| Reply::json(200, "{\"user\":\"bob\"}").close_at(Place::MidBody), ErrorKind::Io),
     ];
     for call in CALLS.iter().filter(|call| call.is_write()) {
-        for (ending, status) in endings {
+        for (ending, kind) in endings {
             let servers = [call.server(move || Some(ending())), call.server(move || Some(ending()))];
-            let client = Config::over_v2(&[servers[0].endpoint(), servers[1].endpoint()]).build();
+            let config = config_over_v2(&[servers[0].endpoint(), servers[1].endpoint()]);
+            let client = Client::new(config).expect("a client");
             let failure = (call.run)(&client, None).expect_err(call.name);
-            assert_eq!((failure.status, failure.outcome), (status, ETCD_MAYBE_APPLIED), "{}", call.name);
+            assert_eq!((failure.kind(), failure.outcome()), (kind, Outcome::MaybeApplied), "{}", call.name);
             assert_eq!(count(&servers[0], call) + count(&servers[1], call), 1, "{}", call.name);
         }
     }
@@ -294,12 +303,12 @@ fn a_read_goes_on_to_the_next_endpoint() {
     for call in CALLS.iter().filter(|call| !call.is_write()) {
         let servers = [call.server(|| Some(Reply::new(503))), call.server(|| None)];
         let endpoints = [servers[0].endpoint(), servers[1].endpoint()];
-        let client = Client::starting_at_first(|| Config::over_v2(&endpoints), &endpoints[0]);
+        let client = starting_at_first(&config_over_v2(&endpoints), &endpoints[0]);
         (call.run)(&client, None).expect(call.name);
-        let failing = Client::over_v2(&endpoints[0]);
+        let failing = client_over_v2(&endpoints[0]);
         let failure = (call.run)(&failing, None).expect_err(call.name);
-        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED), "{}", call.name);
-        assert_eq!(failure.statuses(), [ETCD_ERR_NO_LEADER], "{}", call.name);
+        assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::Cluster, Outcome::NotApplied), "{}", call.name);
+        assert_eq!(kinds(&failure), [ErrorKind::NoLeader], "{}", call.name);
     }
 }
 
@@ -309,10 +318,10 @@ fn what_never_went_out_goes_to_the_next_endpoint() {
     for call in CALLS {
         let server = call.server(|| None);
         let endpoints = [refused.endpoint(), server.endpoint()];
-        let client = Client::starting_at_first(|| Config::over_v2(&endpoints), &endpoints[0]);
+        let client = starting_at_first(&config_over_v2(&endpoints), &endpoints[0]);
         (call.run)(&client, None).expect(call.name);
-        let failure = (call.run)(&Client::over_v2(&refused.endpoint()), None).expect_err(call.name);
-        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED), "{}", call.name);
+        let failure = (call.run)(&client_over_v2(&refused.endpoint()), None).expect_err(call.name);
+        assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::Cluster, Outcome::NotApplied), "{}", call.name);
     }
 }
 
@@ -321,12 +330,12 @@ fn a_refusal_has_the_servers_words_and_was_not_applied() {
     for call in CALLS {
         for (http_status, words) in [(403, "Cannot do that"), (409, "membership: peerURL exists"), (405, "No")] {
             let server = call.server(move || Some(Reply::json(http_status, &format!(r#"{{"message":"{words}"}}"#))));
-            let failure = (call.run)(&Client::over_v2(&server.endpoint()), None).expect_err(call.name);
-            assert_eq!((failure.status, failure.outcome), (call.status, ETCD_NOT_APPLIED), "{}", call.name);
-            assert_eq!(failure.http_status, i32::from(http_status), "{}", call.name);
-            assert_eq!(failure.api_message.as_deref(), Some(words), "{}", call.name);
-            assert_eq!(failure.endpoint, Some(server.endpoint()), "{}", call.name);
-            assert!(failure.message.starts_with(&format!("{words} at {}", server.endpoint())), "{}", failure.message);
+            let failure = (call.run)(&client_over_v2(&server.endpoint()), None).expect_err(call.name);
+            assert_eq!((failure.kind(), failure.outcome()), (call.kind, Outcome::NotApplied), "{}", call.name);
+            assert_eq!(failure.http_status(), Some(http_status), "{}", call.name);
+            assert_eq!(failure.api_message(), Some(words), "{}", call.name);
+            assert_eq!(failure.endpoint(), Some(server.endpoint().as_str()), "{}", call.name);
+            assert!(failure.to_string().starts_with(&format!("{words} at {}", server.endpoint())), "{failure}");
         }
     }
 }
@@ -335,10 +344,10 @@ fn a_refusal_has_the_servers_words_and_was_not_applied() {
 fn insufficient_credentials_say_which_are_needed() {
     for call in CALLS {
         let server = call.server(|| Some(Reply::json(401, r#"{"message":"Insufficient credentials"}"#)));
-        let failure = (call.run)(&Client::over_v2(&server.endpoint()), None).expect_err(call.name);
-        assert_eq!((failure.status, failure.http_status), (call.status, 401), "{}", call.name);
-        for part in ["Insufficient credentials", "the role root", "etcd_config_set_credentials"] {
-            assert!(failure.message.contains(part), "{}: {}", call.name, failure.message);
+        let failure = (call.run)(&client_over_v2(&server.endpoint()), None).expect_err(call.name);
+        assert_eq!((failure.kind(), failure.http_status()), (call.kind, Some(401)), "{}", call.name);
+        for part in ["Insufficient credentials", "the role root", "Config::credentials"] {
+            assert!(failure.to_string().contains(part), "{}: {failure}", call.name);
         }
     }
 }
@@ -358,11 +367,11 @@ fn what_is_not_etcds_answer_is_an_invalid_response() {
                 continue;
             }
             let server = call.server(move || Some(Reply::json(http_status, body)));
-            let failure = (call.run)(&Client::over_v2(&server.endpoint()), None).expect_err(call.name);
-            let outcome = if call.is_write() { ETCD_MAYBE_APPLIED } else { ETCD_NOT_APPLIED };
+            let failure = (call.run)(&client_over_v2(&server.endpoint()), None).expect_err(call.name);
+            let outcome = if call.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
             assert_eq!(
-                (failure.status, failure.outcome),
-                (ETCD_ERR_INVALID_RESPONSE, outcome),
+                (failure.kind(), failure.outcome()),
+                (ErrorKind::InvalidResponse, outcome),
                 "{}: {http_status} {body}",
                 call.name
             );
@@ -375,8 +384,8 @@ fn a_success_that_should_have_a_body_is_nothing_without_it() {
     for call in CALLS.iter().filter(|call| !call.success.1.is_empty()) {
         let status = call.success.0;
         let server = call.server(move || Some(Reply::new(status)));
-        let failure = (call.run)(&Client::over_v2(&server.endpoint()), None).expect_err(call.name);
-        assert_eq!(failure.status, ETCD_ERR_EMPTY_BODY, "{}", call.name);
+        let failure = (call.run)(&client_over_v2(&server.endpoint()), None).expect_err(call.name);
+        assert_eq!(failure.kind(), ErrorKind::EmptyBody, "{}", call.name);
     }
 }
 
@@ -386,8 +395,8 @@ fn a_cancelled_context_sends_nothing() {
     context.cancel();
     for call in CALLS {
         let server = call.server(|| None);
-        let failure = (call.run)(&Client::over_v2(&server.endpoint()), Some(&context)).expect_err(call.name);
-        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_CANCELED, ETCD_NOT_APPLIED), "{}", call.name);
+        let failure = (call.run)(&client_over_v2(&server.endpoint()), Some(&context)).expect_err(call.name);
+        assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::Canceled, Outcome::NotApplied), "{}", call.name);
         assert_eq!(server.connections(), 0, "{}", call.name);
     }
 }
@@ -397,14 +406,15 @@ fn a_call_ends_with_its_deadline() {
     let check = |call: &Call| {
         let (status, body) = call.success;
         let server = call.server(move || Some(Reply::json(status, body).stall_at(Place::Start)));
-        let outcome = if call.is_write() { ETCD_MAYBE_APPLIED } else { ETCD_NOT_APPLIED };
+        let outcome = if call.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
+        let impatient = Client::new(config_over_v2(&[server.endpoint()]).request_timeout(ms(1000))).expect("a client");
         let results = [
-            (call.run)(&Client::over_v2(&server.endpoint()), Some(&Context::with_timeout_ms(1000))),
-            (call.run)(&Config::over_v2(&[server.endpoint()]).request_timeout_ms(1000).build(), None),
+            (call.run)(&client_over_v2(&server.endpoint()), Some(&Context::with_timeout(ms(1000)))),
+            (call.run)(&impatient, None),
         ];
         for result in results {
             let failure = result.expect_err(call.name);
-            assert_eq!((failure.status, failure.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, outcome), "{}", call.name);
+            assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::DeadlineExceeded, outcome), "{}", call.name);
         }
     };
     std::thread::scope(|scope| {
@@ -414,7 +424,7 @@ fn a_call_ends_with_its_deadline() {
     });
 }
 
-// The look of a user_add and what follows it have the time of one call, not of two.
+// Adding a user takes a look and a write, which together have the time of one call.
 #[test]
 fn a_call_of_two_requests_has_the_time_of_one() {
     let gate = std::time::Duration::from_millis(700);
@@ -425,7 +435,7 @@ fn a_call_of_two_requests_has_the_time_of_one() {
             _ => Reply::json(201, USER),
         }
     });
-    let client = Config::over_v2(&[server.endpoint()]).request_timeout_ms(1000).build();
-    let failure = client.auth().user_add("bob", "p").expect_err("700 ms twice are more than 1000 ms");
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_MAYBE_APPLIED));
+    let client = Client::new(config_over_v2(&[server.endpoint()]).request_timeout(ms(1000))).expect("a client");
+    let failure = client.users().add("bob", "p").wait().expect_err("700 ms twice are more than 1000 ms");
+    assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::DeadlineExceeded, Outcome::MaybeApplied));
 }

@@ -1,8 +1,8 @@
 //! The auth API: answers and names. What holds for every call is in `administration`.
 
-use etcd_test_harness::Client;
-use etcd_test_harness::capi::admin::roles::{ETCD_READ, ETCD_READ_WRITE, ETCD_WRITE};
-use etcd_test_harness::capi::status::*;
+use etcd_client::admin::Permission;
+use etcd_client::{ErrorKind, Outcome};
+use etcd_test_clients::client_over_v2;
 use etcd_test_support::{Reply, ScriptedServer};
 
 const EXISTS: &str = "auth: User bob already exists.";
@@ -29,11 +29,14 @@ fn adding_a_user_that_exists_sends_no_password() {
         Reply::json(404, r#"{"message":"auth: Role r does not exist."}"#),
     ] {
         let server = users(look, Reply::json(200, r#"{"user":"bob","roles":[]}"#));
-        let failure = Client::over_v2(&server.endpoint()).auth().user_add("bob", "new").expect_err("exists");
-        assert_eq!((failure.status, failure.http_status, failure.outcome), (ETCD_ERR_AUTH, 409, ETCD_NOT_APPLIED));
-        assert_eq!(failure.api_message.as_deref(), Some(EXISTS));
-        assert_eq!(failure.endpoint, Some(server.endpoint()));
-        assert!(failure.message.contains("etcd_auth_user_change_password"), "{}", failure.message);
+        let failure = client_over_v2(&server.endpoint()).users().add("bob", "new").wait().expect_err("exists");
+        assert_eq!(
+            (failure.kind(), failure.http_status(), failure.outcome()),
+            (ErrorKind::Auth, Some(409), Outcome::NotApplied)
+        );
+        assert_eq!(failure.api_message(), Some(EXISTS));
+        assert_eq!(failure.endpoint(), Some(server.endpoint().as_str()));
+        assert!(failure.to_string().contains("Users::change_password"), "{failure}");
         assert_eq!(methods(&server), ["GET"]);
     }
 }
@@ -50,8 +53,8 @@ fn a_look_that_fails_adds_nobody() {
         Reply::json(404, r#"{"message":"Not found"}"#),
     ] {
         let server = users(look, Reply::json(201, r#"{"user":"bob","roles":null}"#));
-        let failure = Client::over_v2(&server.endpoint()).auth().user_add("bob", "new").expect_err("unknown");
-        assert_eq!(failure.outcome, ETCD_NOT_APPLIED, "{failure:?}");
+        let failure = client_over_v2(&server.endpoint()).users().add("bob", "new").wait().expect_err("unknown");
+        assert_eq!(failure.outcome(), Outcome::NotApplied, "{failure:?}");
         assert_eq!(methods(&server), ["GET"]);
     }
 }
@@ -59,28 +62,30 @@ fn a_look_that_fails_adds_nobody() {
 #[test]
 fn two_who_add_the_same_user_are_told() {
     let server = users(missing(), Reply::json(200, r#"{"user":"bob","roles":[]}"#));
-    let failure = Client::over_v2(&server.endpoint()).auth().user_add("bob", "new").expect_err("made meanwhile");
-    assert_eq!((failure.status, failure.http_status, failure.outcome), (ETCD_ERR_AUTH, 200, ETCD_APPLIED));
-    assert_eq!(failure.api_message.as_deref(), Some(EXISTS));
-    assert!(failure.message.contains("replaced its password"), "{}", failure.message);
+    let failure = client_over_v2(&server.endpoint()).users().add("bob", "new").wait().expect_err("made meanwhile");
+    assert_eq!(
+        (failure.kind(), failure.http_status(), failure.outcome()),
+        (ErrorKind::Auth, Some(200), Outcome::Applied)
+    );
+    assert_eq!(failure.api_message(), Some(EXISTS));
+    assert!(failure.to_string().contains("replaced its password"), "{failure}");
 }
 
 #[test]
 fn a_missing_user_is_known_in_every_wording() {
     for words in ["auth: User bob does not exist.", "auth: User bob does not exist", "auth: User bob doesn't exist."] {
         let server = ScriptedServer::always(Reply::json(404, &format!(r#"{{"message":"{words}"}}"#)));
-        let client = Client::over_v2(&server.endpoint());
-        let auth = client.auth();
+        let client = client_over_v2(&server.endpoint());
         let failures = [
-            auth.user_get("bob").map(drop),
-            auth.user_remove("bob"),
-            auth.user_change_password("bob", "x"),
-            auth.user_grant("bob", &["r"]),
-            auth.user_revoke("bob", &["r"]),
+            client.users().roles("bob").wait().map(drop),
+            client.users().remove("bob").wait(),
+            client.users().change_password("bob", "x").wait(),
+            client.users().grant("bob", ["r"]).wait(),
+            client.users().revoke("bob", ["r"]).wait(),
         ];
         for failure in failures.map(|result| result.expect_err("missing")) {
-            assert!(failure.is_user_not_found && !failure.is_role_not_found, "{failure:?}");
-            assert_eq!((failure.status, failure.outcome), (ETCD_ERR_AUTH, ETCD_NOT_APPLIED));
+            assert!(failure.is_user_not_found() && !failure.is_role_not_found(), "{failure:?}");
+            assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::Auth, Outcome::NotApplied));
         }
     }
 }
@@ -97,12 +102,12 @@ fn roles_of_a_user_may_be_objects_names_or_missing() {
         ),
     ] {
         let server = ScriptedServer::always(Reply::json(200, body));
-        assert_eq!(Client::over_v2(&server.endpoint()).auth().user_get("bob").expect(body), roles, "{body}");
+        assert_eq!(client_over_v2(&server.endpoint()).users().roles("bob").wait().expect(body), roles, "{body}");
     }
     for body in ["{}", "[]", "null", r#"{"user":1}"#, r#"{"user":"bob","roles":{}}"#, r#"{"user":"bob","roles":[1]}"#] {
         let server = ScriptedServer::always(Reply::json(200, body));
-        let failure = Client::over_v2(&server.endpoint()).auth().user_get("bob").expect_err(body);
-        assert_eq!(failure.status, ETCD_ERR_INVALID_RESPONSE, "{body}");
+        let failure = client_over_v2(&server.endpoint()).users().roles("bob").wait().expect_err(body);
+        assert_eq!(failure.kind(), ErrorKind::InvalidResponse, "{body}");
     }
 }
 
@@ -110,9 +115,9 @@ fn roles_of_a_user_may_be_objects_names_or_missing() {
 fn lists_may_be_of_objects_or_of_names() {
     let body = r#"{"users":[{"user":"a","roles":[{"role":"r"}]},"b"],"roles":["r",{"role":"root"}]}"#;
     let server = ScriptedServer::always(Reply::json(200, body));
-    let client = Client::over_v2(&server.endpoint());
-    assert_eq!(client.auth().user_list().expect("users"), ["a", "b"]);
-    assert_eq!(client.auth().role_list().expect("roles"), ["r", "root"]);
+    let client = client_over_v2(&server.endpoint());
+    assert_eq!(client.users().list().wait().expect("users"), ["a", "b"]);
+    assert_eq!(client.roles().list().wait().expect("roles"), ["r", "root"]);
 }
 
 #[test]
@@ -124,15 +129,13 @@ fn a_role_has_prefixes_to_read_and_to_write() {
     ] {
         let body = format!(r#"{{"role":"r","permissions":{{"kv":{kv}}}}}"#);
         let server = ScriptedServer::always(Reply::json(200, &body));
-        let lists = Client::over_v2(&server.endpoint()).auth().role_get("r").expect(kv);
-        assert_eq!(
-            (lists.0, lists.1),
-            (read.iter().map(ToString::to_string).collect(), write.iter().map(ToString::to_string).collect())
-        );
+        let lists = client_over_v2(&server.endpoint()).roles().paths("r").wait().expect(kv);
+        assert_eq!(lists.read, read);
+        assert_eq!(lists.write, write);
     }
     let server = ScriptedServer::always(Reply::json(200, r#"{"role":"r"}"#));
-    let failure = Client::over_v2(&server.endpoint()).auth().role_get("r").expect_err("no permissions");
-    assert_eq!(failure.status, ETCD_ERR_INVALID_RESPONSE);
+    let failure = client_over_v2(&server.endpoint()).roles().paths("r").wait().expect_err("no permissions");
+    assert_eq!(failure.kind(), ErrorKind::InvalidResponse);
 }
 
 #[test]
@@ -141,50 +144,44 @@ fn the_status_is_what_the_server_says() {
         [(r#"{"enabled":true}"#, Some(true)), (r#"{"enabled":false}"#, Some(false)), (r#"{"enabled":"no"}"#, None)]
     {
         let server = ScriptedServer::always(Reply::json(200, body));
-        assert_eq!(Client::over_v2(&server.endpoint()).auth().status().ok(), enabled, "{body}");
+        assert_eq!(client_over_v2(&server.endpoint()).auth().is_enabled().wait().ok(), enabled, "{body}");
     }
 }
 
 #[test]
 fn permissions_go_to_the_lists_that_they_name() {
     let server = ScriptedServer::always(Reply::json(200, r#"{"role":"r"}"#));
-    let client = Client::over_v2(&server.endpoint());
+    let client = client_over_v2(&server.endpoint());
     for (permission, kv) in [
-        (ETCD_READ, r#"{"read":["/a"],"write":null}"#),
-        (ETCD_WRITE, r#"{"read":null,"write":["/a"]}"#),
-        (ETCD_READ_WRITE, r#"{"read":["/a"],"write":["/a"]}"#),
+        (Permission::Read, r#"{"read":["/a"],"write":null}"#),
+        (Permission::Write, r#"{"read":null,"write":["/a"]}"#),
+        (Permission::ReadWrite, r#"{"read":["/a"],"write":["/a"]}"#),
     ] {
-        client.auth().role_grant("r", &["/a"], permission).expect("granted");
+        client.roles().grant_paths("r", ["/a"], permission).wait().expect("granted");
         let body = server.requests().pop().expect("a request").text().to_owned();
         assert!(body.ends_with(&format!(r#","grant":{{"kv":{kv}}}}}"#)), "{body}");
-    }
-    for permission in [-1, 3, i32::MAX] {
-        let failure = client.auth().role_grant("r", &["/a"], permission).expect_err("unknown");
-        assert_eq!(failure.status, ETCD_ERR_INVALID_ARGUMENT);
-        let failure = client.auth().role_revoke("r", &["/a"], permission).expect_err("unknown");
-        assert!(failure.message.starts_with("permission: "), "{}", failure.message);
     }
 }
 
 #[test]
 fn what_the_server_would_take_for_something_else_is_never_sent() {
     let server = ScriptedServer::always(Reply::new(500));
-    let client = Client::over_v2(&server.endpoint());
-    let auth = client.auth();
+    let client = client_over_v2(&server.endpoint());
+    const NONE: [&str; 0] = [];
     let refused = [
-        ("roles", auth.user_grant("bob", &[])),
-        ("roles", auth.user_grant("bob", &["r", ""])),
-        ("roles", auth.user_revoke("bob", &[])),
-        ("prefixes", auth.role_grant("r", &[], 0)),
-        ("prefixes", auth.role_grant("r", &["/a", ""], 0)),
-        ("prefixes", auth.role_revoke("r", &[], 0)),
-        ("password", auth.user_add("bob", "")),
-        ("password", auth.user_change_password("bob", "")),
+        ("roles", client.users().grant("bob", NONE).wait()),
+        ("roles", client.users().grant("bob", ["r", ""]).wait()),
+        ("roles", client.users().revoke("bob", NONE).wait()),
+        ("prefixes", client.roles().grant_paths("r", NONE, Permission::Read).wait()),
+        ("prefixes", client.roles().grant_paths("r", ["/a", ""], Permission::Read).wait()),
+        ("prefixes", client.roles().revoke_paths("r", NONE, Permission::Read).wait()),
+        ("password", client.users().add("bob", "").wait()),
+        ("password", client.users().change_password("bob", "").wait()),
     ];
     for (argument, result) in refused {
         let failure = result.expect_err(argument);
-        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_INVALID_ARGUMENT, ETCD_NOT_APPLIED));
-        assert!(failure.message.starts_with(&format!("{argument}: ")), "{}", failure.message);
+        assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::InvalidArgument, Outcome::NotApplied));
+        assert!(failure.to_string().starts_with(&format!("{argument}: ")), "{failure}");
     }
     assert_eq!(server.connections(), 0);
 }
@@ -192,28 +189,27 @@ fn what_the_server_would_take_for_something_else_is_never_sent() {
 #[test]
 fn no_name_leaves_the_auth_api() {
     let server = ScriptedServer::always(Reply::new(200));
-    let client = Client::over_v2(&server.endpoint());
-    let auth = client.auth();
+    let client = client_over_v2(&server.endpoint());
     for name in ["", "/", "a/b", ".", "..", "../roles/r", "../../keys/a"] {
         let results = [
-            auth.user_add(name, "p"),
-            auth.user_change_password(name, "p"),
-            auth.user_remove(name),
-            auth.user_get(name).map(drop),
-            auth.user_grant(name, &["r"]),
-            auth.user_revoke(name, &["r"]),
-            auth.role_add(name),
-            auth.role_remove(name),
-            auth.role_get(name).map(drop),
-            auth.role_grant(name, &["/a"], 0),
-            auth.role_revoke(name, &["/a"], 0),
+            client.users().add(name, "p").wait(),
+            client.users().change_password(name, "p").wait(),
+            client.users().remove(name).wait(),
+            client.users().roles(name).wait().map(drop),
+            client.users().grant(name, ["r"]).wait(),
+            client.users().revoke(name, ["r"]).wait(),
+            client.roles().add(name).wait(),
+            client.roles().remove(name).wait(),
+            client.roles().paths(name).wait().map(drop),
+            client.roles().grant_paths(name, ["/a"], Permission::Read).wait(),
+            client.roles().revoke_paths(name, ["/a"], Permission::Read).wait(),
         ];
         for failure in results.map(|result| result.expect_err(name)) {
-            assert_eq!(failure.status, ETCD_ERR_INVALID_ARGUMENT, "{name}");
-            assert!(failure.message.starts_with("user: ") || failure.message.starts_with("role: "));
+            assert_eq!(failure.kind(), ErrorKind::InvalidArgument, "{name}");
+            assert!(failure.to_string().starts_with("user: ") || failure.to_string().starts_with("role: "));
         }
     }
     assert_eq!(server.connections(), 0);
-    auth.user_remove("a b?c%2F<é>").expect("one segment");
+    client.users().remove("a b?c%2F<é>").wait().expect("one segment");
     assert_eq!(server.requests()[0].target, "/v2/auth/users/a%20b%3Fc%252F%3C%C3%A9%3E");
 }

@@ -7,8 +7,8 @@ use std::sync::atomic::Ordering::SeqCst;
 use std::sync::{Arc, OnceLock};
 use std::thread;
 
-use etcd_client::capi::status::*;
-use etcd_test_harness::{Client, Config, Failure};
+use etcd_client::{Client, Config, Error, ErrorKind, Outcome};
+use etcd_test_clients::{PATIENT, kinds};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Cut, Place, wait_until};
 
@@ -22,20 +22,20 @@ use crate::operations::{resent, write_once};
 struct Call {
     name: &'static str,
     effect: Effect,
-    run: fn(&Client) -> Result<(), Failure>,
+    run: fn(&Client) -> Result<(), Error>,
 }
 
 /// One of each effect, and one of another API.
 const CALLS: [Call; 4] = [
-    Call { name: "get", effect: Read, run: |client| client.get("/k").map(drop) },
+    Call { name: "get", effect: Read, run: |client| client.keys().get("/k").wait().map(drop) },
     // Over v3, a set of up to 1 KiB nests a transaction, and so would first ask for the version.
     Call {
         name: "set",
         effect: ResentSet,
-        run: |client| client.set_with(None, "/k", &"v".repeat(1025), &resent()).map(drop),
+        run: |client| client.keys().set_with("/k", "v".repeat(1025), &resent()).wait().map(drop),
     },
     Call { name: "write", effect: OneShot, run: |client| write_once(client, "v") },
-    Call { name: "add a member", effect: OneShot, run: |client| client.members_add(None, "http://a:1").map(drop) },
+    Call { name: "add a member", effect: OneShot, run: |client| client.members().add(["http://a:1"]).wait().map(drop) },
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -76,7 +76,7 @@ impl fmt::Display for Case {
 
 /// A quorum get may be preceded by a question for the cluster's id.
 fn reading_locally(config: Config) -> Config {
-    config.quorum_reads(false)
+    config.set("quorum_reads", "false")
 }
 
 impl Case {
@@ -109,7 +109,7 @@ impl Case {
         };
         if self.has_other && self.protocol == Protocol::V3 {
             // Before its first write a client compares its endpoints, which must not use up the break.
-            client.create("/first", "v").expect("a write");
+            client.keys().create("/first", "v").wait().expect("a write");
             if other.calls() > 0 {
                 // On a busy machine, the other endpoint may have won that comparison.
                 return self.check();
@@ -119,21 +119,21 @@ impl Case {
         let earlier_calls = broken.calls();
         come.set(AtomicUsize::new(0)).expect("once");
         if self.is_reused {
-            client.get("/warm").unwrap_or_else(|failure| panic!("{self}: {failure:?}"));
+            client.keys().get("/warm").wait().unwrap_or_else(|failure| panic!("{self}: {failure:?}"));
         }
         let result = (self.call.run)(&client);
         self.judge(&result, (broken.calls() - earlier_calls - answered, other.calls()));
     }
 
-    fn judge(&self, result: &Result<(), Failure>, (at_broken, at_other): (usize, usize)) {
-        let told = result.as_ref().map_err(|failure| (failure.status, failure.statuses(), failure.outcome));
+    fn judge(&self, result: &Result<(), Error>, (at_broken, at_other): (usize, usize)) {
+        let told = result.as_ref().map_err(|failure| (failure.kind(), kinds(failure), failure.outcome()));
         let effect = self.call.effect;
-        let says = |status, outcome| told == Err((status, vec![ETCD_ERR_IO], outcome));
+        let says = |kind, outcome| told == Err((kind, vec![ErrorKind::Io], outcome));
         let is_honest = match (effect, self.has_other) {
             (Read | ResentSet, true) => told == Ok(&()) && at_other == 1,
-            (Read, false) => says(ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED),
-            (ResentSet, false) => says(ETCD_ERR_CLUSTER, ETCD_MAYBE_APPLIED),
-            (OneShot, _) => says(ETCD_ERR_IO, ETCD_MAYBE_APPLIED) && at_other == 0,
+            (Read, false) => says(ErrorKind::Cluster, Outcome::NotApplied),
+            (ResentSet, false) => says(ErrorKind::Cluster, Outcome::MaybeApplied),
+            (OneShot, _) => says(ErrorKind::Io, Outcome::MaybeApplied) && at_other == 0,
         };
         // A connection that ends before any read of the request may also have ended before any write; then every call
         // may continue.
@@ -143,12 +143,12 @@ impl Case {
         let untouched = matches!(self.breaks, Where::Request(count) if count <= preface || breaks_question)
             && match self.has_other {
                 true => told == Ok(&()) && at_other == 1,
-                false => told.is_err_and(|(status, list, outcome)| {
+                false => told.is_err_and(|(kind, list, outcome)| {
                     // A reset may come so early that the client had no connection at all.
-                    let is_nobody = list == [ETCD_ERR_IO] || list == [ETCD_ERR_CONNECT];
+                    let is_nobody = list == [ErrorKind::Io] || list == [ErrorKind::Connect];
                     // The copy on the kept connection may have arrived before the second one met that.
-                    let may_have_arrived = effect == ResentSet && self.is_reused && outcome == ETCD_MAYBE_APPLIED;
-                    status == ETCD_ERR_CLUSTER && (outcome == ETCD_NOT_APPLIED || may_have_arrived) && is_nobody
+                    let may_have_arrived = effect == ResentSet && self.is_reused && outcome == Outcome::MaybeApplied;
+                    kind == ErrorKind::Cluster && (outcome == Outcome::NotApplied || may_have_arrived) && is_nobody
                 }),
             };
         assert!(is_honest || untouched, "{self}: {result:?}, {at_broken} requests came whole, {at_other} to the other");
@@ -188,7 +188,7 @@ fn lengths(protocol: Protocol, call: Call, is_reused: bool) -> (usize, usize) {
     let member = protocol.member(Answers);
     let client = protocol.client_with(&[member.endpoint()], reading_locally);
     if is_reused {
-        client.get("/warm").expect("an answer");
+        client.keys().get("/warm").wait().expect("an answer");
     }
     (call.run)(&client).expect(call.name);
     member.last_lengths()
@@ -226,7 +226,7 @@ fn a_connection_that_breaks_at_any_byte_of_an_answer_leads_to_no_lie(protocol: P
 fn over_v3_a_request_that_breaks_before_its_last_byte_has_left_goes_to_the_next_member() {
     let broken = Protocol::V3.member_that_breaks(|_| Some(Cut { after: 100, by_reset: true }), |_| Answers);
     let other = Protocol::V3.member(Answers);
-    let patient = |config: Config| config.request_timeout_ms(60_000);
+    let patient = |config: Config| config.request_timeout(PATIENT);
     let client = Protocol::V3.client_with(&[broken.endpoint(), other.endpoint()], patient);
     write_once(&client, &"x".repeat(2 << 20)).expect("the next member");
     assert_eq!((broken.calls(), other.calls()), (0, 1));
@@ -240,11 +240,11 @@ fn over_v2_a_request_that_breaks_while_it_is_written_may_have_been_applied_and_g
         let broken = protocol.member_that_breaks(move |_| Some(Cut { after, by_reset }), |_| Answers);
         let other = protocol.member(Answers);
         // A busy machine needs seconds to encode it.
-        let patient = |config: Config| config.request_timeout_ms(60_000);
+        let patient = |config: Config| config.request_timeout(PATIENT);
         let client = protocol.client_with(&[broken.endpoint(), other.endpoint()], patient);
         let failure = write_once(&client, &large).expect_err("cut off");
-        let told = (failure.status, failure.outcome, other.calls());
-        assert_eq!(told, (ETCD_ERR_IO, ETCD_MAYBE_APPLIED, 0), "{after} bytes, {by_reset}: {failure:?}");
+        let told = (failure.kind(), failure.outcome(), other.calls());
+        assert_eq!(told, (ErrorKind::Io, Outcome::MaybeApplied, 0), "{after} bytes, {by_reset}: {failure:?}");
     }
 }
 

@@ -5,9 +5,9 @@ use std::os::unix::net::UnixListener;
 use std::sync::mpsc::{Receiver, channel};
 use std::time::Duration;
 
-use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V2;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Config, Watch};
+use etcd_client::keys::WatchOptions;
+use etcd_client::{Client, ErrorKind, Outcome};
+use etcd_test_clients::{PATIENT, ValueText, client_over_v2, config_over_v2};
 use etcd_test_support::tls_server::{ANSWER, read_request, wait_for_close};
 use etcd_test_support::{Authority, ConnectProxy, PrivateDir, RawServer, Reply, Request, ScriptedServer};
 
@@ -43,13 +43,16 @@ fn tls_server(name: &str) -> (Authority, RawServer, Receiver<(Option<String>, St
 #[test]
 fn ordinary_calls_and_watches_use_reqwest_from_the_first_one_on() {
     let server = ScriptedServer::by(|request| if is_watch(request) { stream(30, &[event(31)]) } else { success() });
-    let client = Config::over_v2(&[server.endpoint()]).build();
-    client.set("/k", "v").expect("set");
-    client.get("/k").expect("read");
-    client.set_async("/k", "v").finish().expect("set");
-    assert_eq!(next(&watch(&client, &Watch::default())).value(), "v31");
+    let client = client_over_v2(&server.endpoint());
+    client.keys().set("/k", "v").wait().expect("set");
+    client.keys().get("/k").wait().expect("read");
+    client.keys().set("/k", "v").start().wait().expect("set");
+    assert_eq!(next(&mut watch(&client, &WatchOptions::new())).value_text(), "v31");
     // The server's response does not fit these, which makes no difference to their requests.
-    drop((client.version(), client.members_add(None, "http://a:1"), client.auth().status(), client.health(None)));
+    drop(client.version().wait());
+    drop(client.members().add(["http://a:1"]).wait());
+    drop(client.auth().is_enabled().wait());
+    drop(client.health(None).wait());
     let requests = server.requests();
     assert!(requests.len() >= 8 && requests.iter().all(|it| is_from_reqwest(it) == is_on_reqwest()), "{requests:?}");
 }
@@ -57,9 +60,9 @@ fn ordinary_calls_and_watches_use_reqwest_from_the_first_one_on() {
 #[test]
 fn hyper_carries_a_large_request_and_not_the_one_after_it() {
     let server = ScriptedServer::always(success());
-    let client = Config::over_v2(&[server.endpoint()]).build();
+    let client = client_over_v2(&server.endpoint());
     for length in [30_000, 40_000, 1] {
-        client.set("/k", &"v".repeat(length)).expect("set");
+        client.keys().set("/k", "v".repeat(length)).wait().expect("set");
     }
     let writes = server.requests().into_iter().filter(|request| request.method == "PUT");
     assert_eq!(writes.map(|it| is_from_reqwest(&it)).collect::<Vec<_>>(), [is_on_reqwest(), false, is_on_reqwest()]);
@@ -71,8 +74,9 @@ fn a_chosen_address_gets_the_true_host_and_the_name_that_is_set() {
     for (name, asked_for) in [("etcd.invalid", Some("etcd.invalid")), ("127.0.0.2", None)] {
         let (authority, server, heard) = tls_server(name);
         let host = format!("localhost:{}", server.address().port());
-        let config = Config::over_v2(&[]).endpoints(&[format!("https://{host}")]).ca_pem(authority.pem());
-        config.server_name(name).build().get("/foo").expect(name);
+        let config = config_over_v2(&[]).endpoints([format!("https://{host}")]).set("ca_pem", authority.pem());
+        let client = Client::new(config.set("server_name", name)).expect("a client");
+        client.keys().get("/foo").wait().expect(name);
         let (indicated, head) = heard.recv().expect("a request");
         assert!(head.contains(&format!("\r\nHost: {host}\r\n")), "{head}");
         assert_eq!(indicated.as_deref(), asked_for);
@@ -85,9 +89,10 @@ fn a_proxy_is_asked_for_the_endpoint_whatever_name_its_certificate_must_have() {
     for name in ["etcd.invalid", "other.invalid"] {
         let (authority, server, heard) = tls_server(name);
         let proxy = ConnectProxy::to(server.address());
-        let config = Config::over_v2(&[]).endpoints(&["https://etcd.invalid:2379".into()]).ca_pem(authority.pem());
-        let config = config.proxy(Some(&format!("http://user:hush@{}", proxy.address())));
-        config.server_name(name).build().get("/foo").expect(name);
+        let config = config_over_v2(&[]).endpoints(["https://etcd.invalid:2379"]).set("ca_pem", authority.pem());
+        let config = config.set("proxy", format!("http://user:hush@{}", proxy.address()));
+        let client = Client::new(config.set("server_name", name)).expect("a client");
+        client.keys().get("/foo").wait().expect(name);
         let (tunnels, (indicated, head)) = (proxy.heard(), heard.recv().expect("a request"));
         assert!(matches!(&tunnels[..], [only] if only.starts_with("CONNECT etcd.invalid:2379 ")), "{tunnels:?}");
         assert!(head.starts_with("GET /v2/") && head.contains("\r\nHost: etcd.invalid:2379\r\n"), "{head}");
@@ -100,8 +105,9 @@ fn a_proxy_is_asked_for_the_endpoint_whatever_name_its_certificate_must_have() {
 #[test]
 fn hyper_carries_requests_to_a_forwarding_proxy() {
     let proxy = ScriptedServer::always(success());
-    let config = Config::over_v2(&["http://etcd.invalid:2379".into()]).proxy(Some(&proxy.endpoint()));
-    config.build().get("/k").expect("forwarded");
+    let config = config_over_v2(&["http://etcd.invalid:2379".into()]).set("proxy", proxy.endpoint());
+    let client = Client::new(config).expect("a client");
+    client.keys().get("/k").wait().expect("forwarded");
     assert!(!is_from_reqwest(&proxy.requests()[0]));
 }
 
@@ -114,7 +120,8 @@ fn hyper_carries_requests_over_a_unix_socket() {
         let mut stream = listener.accept().expect("accepted").0;
         read_request(&mut stream).inspect(|_| stream.write_all(ANSWER.as_bytes()).expect("written"))
     });
-    Config::over_v2(&[format!("unix://{}", path.display())]).build().get("/foo").expect("answered");
+    let client = Client::new(config_over_v2(&[format!("unix://{}", path.display())])).expect("a client");
+    client.keys().get("/foo").wait().expect("answered");
     assert!(!is_head_from_reqwest(&serving.join().expect("no panic").expect("a request")));
 }
 
@@ -125,7 +132,8 @@ fn an_address_with_a_zone_is_reached_directly_and_by_a_redirect() {
     let endpoint = format!("http://[::ffff:127.0.0.1%251]:{}", server.address().port());
     let redirecting = ScriptedServer::always(Reply::new(307).header("Location", &format!("{endpoint}/v2/keys/k")));
     for endpoint in [endpoint, redirecting.endpoint()] {
-        Config::over_v2(&[endpoint]).build().create("/k", "v").expect("created");
+        let client = Client::new(config_over_v2(&[endpoint])).expect("a client");
+        client.keys().create("/k", "v").wait().expect("created");
     }
     assert_eq!(server.requests().iter().map(is_from_reqwest).collect::<Vec<_>>(), [is_on_reqwest(); 2]);
 }
@@ -138,9 +146,9 @@ fn a_distant_port_for_grpc_alone_is_recognised() {
         drop(stream.write_all(&empty_settings));
         wait_for_close(&stream);
     });
-    let client = Config::new(&[server.http()]).protocol(ETCD_PROTOCOL_V2).patient().build();
-    let failure = client.create("/k", "v").expect_err("it speaks no HTTP/1.1");
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API_NOT_SERVED, ETCD_NOT_APPLIED), "{failure:?}");
+    let client = Client::new(config_over_v2(&[server.http()]).request_timeout(PATIENT)).expect("a client");
+    let failure = client.keys().create("/k", "v").wait().expect_err("it speaks no HTTP/1.1");
+    assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::ApiNotServed, Outcome::NotApplied), "{failure:?}");
 }
 
 // hyper ends a body after 16 KiB of them.
@@ -152,6 +160,6 @@ fn a_watch_loses_nothing_to_the_extensions_of_its_chunks() {
         let head = format!("HTTP/1.1 200 OK\r\nX-Etcd-Index: {}\r\nTransfer-Encoding: chunked", first - 1);
         Reply::raw(format!("{head}\r\n\r\n{}", chunks.collect::<String>()))
     });
-    let client = Config::over_v2(&[server.endpoint()]).build();
-    assert_eq!(indexes(&watch(&client, &after(30)), 40), Vec::from_iter(31..=70));
+    let client = client_over_v2(&server.endpoint());
+    assert_eq!(indexes(&mut watch(&client, &after(30)), 40), Vec::from_iter(31..=70));
 }

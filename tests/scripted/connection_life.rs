@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::thread;
 use std::time::Duration;
 
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Config, Context, Get};
+use etcd_client::{Client, Config, Context, ErrorKind};
+use etcd_test_clients::{metric, ms};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Gate, GrpcReply, Place, RawServer, Relay, ScriptedGrpc, wait_until};
 
@@ -22,17 +22,17 @@ fn a_connection_goes_on_opening_after_its_call_and_the_next_call_uses_it(protoco
         held[number.min(1)].wait();
         relay.adopt(client);
     });
-    let client = protocol.trusting(&authority, &[link.https()]).build();
-    let get = |context: &Context| client.get_with(Some(context), "/k", &Get::default());
+    let client = Client::new(protocol.trusting(&authority, &[link.https()])).expect("a client");
+    let get = |context: &Context| client.keys().get("/k").context(context).wait();
     let first = Context::new();
     thread::scope(|scope| {
         let getting = scope.spawn(|| get(&first));
         wait_until("the first call connects", || link.connections() > 0);
         first.cancel();
-        assert_eq!(getting.join().expect("it returns").expect_err("cancelled").status, ETCD_ERR_CANCELED);
+        assert_eq!(getting.join().expect("it returns").expect_err("cancelled").kind(), ErrorKind::Canceled);
     });
     gates[0].open();
-    let second = get(&Context::with_timeout_ms(20_000));
+    let second = get(&Context::with_timeout(ms(20_000)));
     gates[1].open();
     second.expect("the first connection");
 }
@@ -54,10 +54,10 @@ fn an_answer_that_arrives_between_two_calls_of_a_lone_thread_is_no_silence() {
         relay.adopt(client);
     });
     let client = Protocol::V3.client(&[link.http()]);
-    assert_eq!(client.kv_with(Some(&context)).get("k").expect_err("cancelled").status, ETCD_ERR_CANCELED);
+    assert_eq!(client.kv().get("k").context(&context).wait().expect_err("cancelled").kind(), ErrorKind::Canceled);
     has_returned.open();
     thread::sleep(2 * ROUND_TRIP);
-    assert_eq!(client.kv().get("k").expect_err("refused").status, ETCD_ERR_API);
+    assert_eq!(client.kv().get("k").wait().expect_err("refused").kind(), ErrorKind::Api);
     assert_eq!(link.connections(), 1);
 }
 
@@ -71,7 +71,7 @@ fn a_connection_that_has_proved_silent_takes_the_idle_ones_along(protocol: Proto
     thread::scope(|scope| {
         // Calls that have waited for so long do not share a connection over v3 either.
         for calls in 1..=THREADS {
-            scope.spawn(|| client.get_with(Some(&Context::new()), "/k", &Get::default()).expect("an answer"));
+            scope.spawn(|| client.keys().get("/k").context(&Context::new()).wait().expect("an answer"));
             member.wait_for_calls(calls);
             thread::sleep(Duration::from_millis(250));
         }
@@ -80,11 +80,11 @@ fn a_connection_that_has_proved_silent_takes_the_idle_ones_along(protocol: Proto
     assert!(member.connections() > 1);
     relay.forget_connections();
     // It has too little time for a second copy.
-    let lost = client.get_with(Some(&Context::with_timeout_ms(240)), "/k", &Get::default());
-    assert_eq!(lost.expect_err("a forgotten connection").status, ETCD_ERR_DEADLINE_EXCEEDED);
-    let attempts = client.metric("attempts_total");
-    client.get("/k").expect("a new connection");
-    assert_eq!(client.metric("attempts_total"), attempts + 1.0);
+    let lost = client.keys().get("/k").timeout(ms(240)).wait();
+    assert_eq!(lost.expect_err("a forgotten connection").kind(), ErrorKind::DeadlineExceeded);
+    let attempts = metric(&client, "attempts_total");
+    client.keys().get("/k").wait().expect("a new connection");
+    assert_eq!(metric(&client, "attempts_total"), attempts + 1.0);
 }
 
 mod long {
@@ -96,10 +96,10 @@ mod long {
         let member = protocol.member(Answers);
         let relay = Relay::to(member.endpoint());
         let client = protocol.client(&[relay.endpoint()]);
-        client.create("/k", "v").expect("a first write");
+        client.keys().create("/k", "v").wait().expect("a first write");
         thread::sleep(Duration::from_secs(61));
         relay.forget_connections();
-        client.create("/k", "v").expect("a new connection");
+        client.keys().create("/k", "v").wait().expect("a new connection");
     }
 
     #[test]
@@ -113,10 +113,10 @@ mod long {
             adopting.adopt(client);
         });
         let client = V3.client(&[link.http()]);
-        client.get_with(Some(&Context::with_timeout_ms(500)), "/k", &Get::default()).expect_err("no handshake");
+        client.keys().get("/k").timeout(ms(500)).wait().expect_err("no handshake");
         gate.open();
         thread::sleep(Duration::from_secs(61));
         relay.forget_connections();
-        client.kv().put("k", "v").expect("a new connection");
+        client.kv().put("k", "v").wait().expect("a new connection");
     }
 }

@@ -3,8 +3,8 @@
 use std::io::{Read, Write};
 use std::thread;
 
-use etcd_client::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, Get};
+use etcd_client::{Client, Context, ErrorKind, Outcome};
+use etcd_test_clients::{ValueText, client_over_v2, config_over_v2, kinds};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::tls_server::{ANSWER, answer_all, read_request};
 use etcd_test_support::{Place, RawServer, Reply, ScriptedServer};
@@ -30,7 +30,7 @@ fn a_connection_that_the_server_closed_while_it_rested_fails_no_call(protocol: P
     let member = protocol.member(Answers);
     let client = protocol.client_of([&member]);
     for operation in OPERATIONS {
-        client.get("/k").expect("a connection that rests");
+        client.keys().get("/k").wait().expect("a connection that rests");
         assert!(member.close_idle_connections() > 0);
         operation.run(&client).unwrap_or_else(|failure| panic!("{}: {failure:?}", operation.name));
     }
@@ -53,7 +53,7 @@ fn a_connection_to_a_member_that_cannot_reach_its_cluster_is_not_used_again(prot
     let member = protocol.member(IsUndecided);
     let client = protocol.client_of([&member]);
     for calls in 1..=3 {
-        client.get("/k").expect_err("timed out");
+        client.keys().get("/k").wait().expect_err("timed out");
         assert_eq!(member.connections(), calls);
     }
 }
@@ -61,7 +61,7 @@ fn a_connection_to_a_member_that_cannot_reach_its_cluster_is_not_used_again(prot
 #[test]
 fn a_close_that_is_announced_is_believed() {
     let server = ScriptedServer::always(success().closing());
-    let client = Client::over_v2(&server.endpoint());
+    let client = client_over_v2(&server.endpoint());
     for operation in OPERATIONS {
         operation.run(&client).unwrap_or_else(|failure| panic!("{}: {failure:?}", operation.name));
     }
@@ -75,12 +75,17 @@ fn a_reused_connection_that_breaks_is_tried_afresh_only_for_what_may_be_sent_twi
     for operation in OPERATIONS {
         let member = protocol.member_in_turn([Answers, HangsUp, Answers]);
         let client = protocol.client_of([&member]);
-        client.get("/warm").expect("a warm connection");
+        client.keys().get("/warm").wait().expect("a warm connection");
         let result = operation.run(&client);
         assert_eq!(result.is_ok(), operation.may_resend(), "{}: {result:?}", operation.name);
         assert_eq!(member.calls(), if operation.may_resend() { 3 } else { 2 }, "{}", operation.name);
         if let Err(failure) = result {
-            assert_eq!((failure.status, failure.outcome), (ETCD_ERR_IO, ETCD_MAYBE_APPLIED), "{}", operation.name);
+            assert_eq!(
+                (failure.kind(), failure.outcome()),
+                (ErrorKind::Io, Outcome::MaybeApplied),
+                "{}",
+                operation.name
+            );
         }
     }
 }
@@ -91,10 +96,10 @@ fn a_truncated_answer_is_no_answer(protocol: Protocol) {
         let member = protocol.member(HangsUpAt(place));
         for operation in OPERATIONS {
             let failure = operation.run(&protocol.client_of([&member])).expect_err(operation.name);
-            let status = if operation.may_resend() { ETCD_ERR_CLUSTER } else { ETCD_ERR_IO };
-            let expected = (status, operation.outcome_when_unknown());
-            assert_eq!((failure.status, failure.outcome), expected, "{}, {place:?}", operation.name);
-            assert_eq!(failure.statuses(), [ETCD_ERR_IO], "{}, {place:?}", operation.name);
+            let kind = if operation.may_resend() { ErrorKind::Cluster } else { ErrorKind::Io };
+            let expected = (kind, operation.outcome_when_unknown());
+            assert_eq!((failure.kind(), failure.outcome()), expected, "{}, {place:?}", operation.name);
+            assert_eq!(kinds(&failure), [ErrorKind::Io], "{}, {place:?}", operation.name);
         }
     }
 }
@@ -103,21 +108,21 @@ fn a_truncated_answer_is_no_answer(protocol: Protocol) {
 fn chunks_without_an_end_are_no_answer() {
     let server =
         ScriptedServer::always(Reply::etcd(200, 1, "").unfinished_chunks(["{\"action\":"]).close_at(Place::End));
-    let failure = Client::over_v2(&server.endpoint()).create("/k", "v").expect_err("cut off");
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_IO, ETCD_MAYBE_APPLIED), "{failure:?}");
+    let failure = client_over_v2(&server.endpoint()).keys().create("/k", "v").wait().expect_err("cut off");
+    assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::Io, Outcome::MaybeApplied), "{failure:?}");
 }
 
 #[test]
 fn what_is_not_http_is_said_to_be_no_etcd() {
     for garbage in ["SSH-2.0-OpenSSH_9.2\r\n", "\x15\x01\x00\r\n\r\n", "HTTP/9.9 200 OK\r\n\r\n"] {
         let server = ScriptedServer::always(Reply::raw(garbage).close_at(Place::End));
-        let failure = Client::over_v2(&server.endpoint()).get("/k").expect_err("garbage");
+        let failure = client_over_v2(&server.endpoint()).keys().get("/k").wait().expect_err("garbage");
         assert_eq!(
-            (failure.status, failure.statuses()),
-            (ETCD_ERR_CLUSTER, vec![ETCD_ERR_INVALID_RESPONSE]),
+            (failure.kind(), kinds(&failure)),
+            (ErrorKind::Cluster, vec![ErrorKind::InvalidResponse]),
             "{garbage:?}"
         );
-        assert!(failure.message.contains("is it an etcd client port?"), "{}", failure.message);
+        assert!(failure.to_string().contains("is it an etcd client port?"), "{failure}");
     }
 }
 
@@ -128,17 +133,17 @@ fn endless_headers_end() {
         head.push_str(&format!("X-Header-{number}: {}\r\n", "x".repeat(50)));
     }
     let server = ScriptedServer::always(Reply::raw(head));
-    let failure = Client::over_v2(&server.endpoint()).get("/k").expect_err("endless headers");
-    assert_eq!(failure.statuses(), [ETCD_ERR_INVALID_RESPONSE], "{failure:?}");
+    let failure = client_over_v2(&server.endpoint()).keys().get("/k").wait().expect_err("endless headers");
+    assert_eq!(kinds(&failure), [ErrorKind::InvalidResponse], "{failure:?}");
 }
 
 #[test]
 fn an_answer_that_announces_more_than_the_limit_is_refused_unread() {
     let reply = Reply::raw("HTTP/1.1 200 OK\r\nContent-Length: 1000000000000\r\n\r\n{").stall_at(Place::End);
     let servers = [ScriptedServer::always(reply.clone()), ScriptedServer::always(reply)];
-    let failure =
-        Config::over_v2(&[servers[0].endpoint(), servers[1].endpoint()]).build().get("/k").expect_err("too large");
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_TOO_LARGE, ETCD_NOT_APPLIED), "{failure:?}");
+    let client = Client::new(config_over_v2(&[servers[0].endpoint(), servers[1].endpoint()])).expect("a client");
+    let failure = client.keys().get("/k").wait().expect_err("too large");
+    assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::TooLarge, Outcome::NotApplied), "{failure:?}");
 }
 
 #[test]
@@ -151,7 +156,7 @@ fn answers_in_many_small_pieces_are_put_together() {
         [Reply::etcd(200, 1, &body).drip(4096, std::time::Duration::ZERO), Reply::etcd(200, 1, "").chunks(pieces)]
     {
         let server = ScriptedServer::always(reply);
-        assert_eq!(Client::over_v2(&server.endpoint()).get("/k").expect("an answer").value(), value);
+        assert_eq!(client_over_v2(&server.endpoint()).keys().get("/k").wait().expect("an answer").value_text(), value);
     }
 }
 
@@ -165,7 +170,11 @@ fn sixteen_threads_share_a_client(protocol: Protocol) {
             scope.spawn(move || {
                 for round in 0..15 {
                     let key = format!("/t{number}/{round}");
-                    assert_eq!(client.get(&key).expect("an answer").value(), key, "each call gets its own answer");
+                    assert_eq!(
+                        client.keys().get(&key).wait().expect("an answer").value_text(),
+                        key,
+                        "each call gets its own answer"
+                    );
                 }
             });
         }
@@ -181,11 +190,11 @@ fn a_hundred_calls_all_wait_and_all_come_back(protocol: Protocol) {
     let context = Context::new();
     thread::scope(|scope| {
         let calls: Vec<_> = (0..100)
-            .map(|_| scope.spawn(|| client.get_with(Some(&context), "/k", &Get::default()).expect_err("cancelled")))
+            .map(|_| scope.spawn(|| client.keys().get("/k").context(&context).wait().expect_err("cancelled")))
             .collect();
         silent.wait_for_calls(100);
         context.cancel();
-        assert!(calls.into_iter().all(|call| call.join().expect("it returns").status == ETCD_ERR_CANCELED));
+        assert!(calls.into_iter().all(|call| call.join().expect("it returns").kind() == ErrorKind::Canceled));
     });
     if protocol == Protocol::V3 {
         // A cancelled call ends only its stream, unless the connection has been silent for a while.
@@ -210,11 +219,15 @@ fn answer_twice(stream: &mut (impl Read + Write)) {
 fn an_answer_behind_a_large_one_is_not_taken_for_the_next_one() {
     let plain = RawServer::start(|_, mut stream| answer_twice(&mut stream));
     let (authority, encrypted) = tls_connections::server(|_, mut stream| answer_twice(&mut stream));
-    for client in [Client::over_v2(&plain.http()), tls_connections::client(&authority, &encrypted)] {
+    for client in [client_over_v2(&plain.http()), tls_connections::client(&authority, &encrypted)] {
         for round in 0..5 {
-            assert_eq!(client.get("/foo").expect("answered").value().len(), 70_000, "round {round}");
-            assert_eq!(client.create("/foo", "bar").expect("answered").value().len(), 70_000, "a fresh one");
-            assert_eq!(client.get("/foo").expect("answered").value().len(), 70_000, "round {round}");
+            assert_eq!(client.keys().get("/foo").wait().expect("answered").value_text().len(), 70_000, "round {round}");
+            assert_eq!(
+                client.keys().create("/foo", "bar").wait().expect("answered").value_text().len(),
+                70_000,
+                "a fresh one"
+            );
+            assert_eq!(client.keys().get("/foo").wait().expect("answered").value_text().len(), 70_000, "round {round}");
         }
     }
 }
@@ -232,10 +245,14 @@ fn a_refusal_is_heard_though_the_rest_of_the_request_meets_a_reset() {
     let plain = RawServer::start(|number, mut stream| refuse(number, &mut stream));
     let (authority, encrypted) = tls_connections::server(|number, mut stream| refuse(number, &mut stream));
     let value = "x".repeat(1 << 20);
-    for client in [Client::over_v2(&plain.http()), tls_connections::client(&authority, &encrypted)] {
+    for client in [client_over_v2(&plain.http()), tls_connections::client(&authority, &encrypted)] {
         for round in 0..8 {
-            let failure = client.set_with(None, "/foo", &value, &resent()).expect_err("refused");
-            assert_eq!((failure.http_status, failure.outcome), (413, ETCD_NOT_APPLIED), "round {round}: {failure:?}");
+            let failure = client.keys().set_with("/foo", &value, &resent()).wait().expect_err("refused");
+            assert_eq!(
+                (failure.http_status(), failure.outcome()),
+                (Some(413), Outcome::NotApplied),
+                "round {round}: {failure:?}"
+            );
         }
     }
 }

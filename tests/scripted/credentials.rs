@@ -1,14 +1,10 @@
 //! Basic authentication: on every request to a configured endpoint, and in no text that a person might read.
 
-use std::ffi::CString;
-
-use etcd_test_harness::capi::client::config::etcd_config_set_credentials;
-use etcd_test_harness::capi::client::log::ETCD_LOG_DEBUG;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Failure};
+use etcd_client::{Client, Config, Error, ErrorKind, LogLevel};
+use etcd_test_clients::{Journal, client_over_v2, config_over_v2};
 use etcd_test_support::{Reply, ScriptedServer, refused_endpoint};
 
-use crate::log::Journal;
+use crate::secrets::texts;
 use crate::wire::accepted;
 
 fn authorizations(server: &ScriptedServer) -> Vec<Option<String>> {
@@ -18,8 +14,9 @@ fn authorizations(server: &ScriptedServer) -> Vec<Option<String>> {
 /// The header that a client of such a configuration sends.
 fn sent(userinfo: &str, change: impl FnOnce(Config) -> Config) -> Option<String> {
     let server = ScriptedServer::always(accepted());
-    let config = Config::over_v2(&[format!("http://{userinfo}{}", server.address())]);
-    change(config).build().get("/foo").expect("answered");
+    let config = config_over_v2(&[format!("http://{userinfo}{}", server.address())]);
+    let client = Client::new(change(config)).expect("a client");
+    client.keys().get("/foo").wait().expect("answered");
     authorizations(&server).remove(0)
 }
 
@@ -29,14 +26,14 @@ fn every_request_has_them() {
         "/version" => Reply::json(200, r#"{"etcdserver":"3.4.23","etcdcluster":"3.4.0"}"#),
         _ => accepted(),
     });
-    let client = Config::over_v2(&[server.endpoint()]).credentials("user", "pass").build();
-    client.get("/a").expect("answered");
-    client.set("/a", "x").expect("answered");
-    client.create("/a", "x").expect("answered");
-    client.update("/a", "x").expect("answered");
-    client.create_in_order("/a", "x", None).expect("answered");
-    client.delete("/a").expect("answered");
-    client.version().expect("answered");
+    let client = Client::new(config_over_v2(&[server.endpoint()]).credentials("user", "pass")).expect("a client");
+    client.keys().get("/a").wait().expect("answered");
+    client.keys().set("/a", "x").wait().expect("answered");
+    client.keys().create("/a", "x").wait().expect("answered");
+    client.keys().update("/a", "x").wait().expect("answered");
+    client.keys().create_in_order("/a", "x").wait().expect("answered");
+    client.keys().delete("/a").wait().expect("answered");
+    client.version().wait().expect("answered");
     assert_eq!(authorizations(&server), vec![Some("Basic dXNlcjpwYXNz".to_owned()); 7]);
 }
 
@@ -57,23 +54,12 @@ fn they_are_encoded_as_they_are() {
 fn without_a_user_name_there_are_none() {
     assert_eq!(sent("", |config| config), None);
     assert_eq!(sent("", |config| config.credentials("user", "pass").credentials("", "")), None);
-    let nobody = |config: Config| {
-        // SAFETY: the configuration is alive, and NULL means none.
-        config.change(|config| unsafe { etcd_config_set_credentials(config, std::ptr::null(), std::ptr::null()) })
-    };
-    assert_eq!(sent("", |config| nobody(config.credentials("user", "pass"))), None);
 }
 
 #[test]
 fn a_user_name_with_a_colon_is_refused() {
-    let (username, password) = (CString::new("a:b").expect("text"), CString::new("c").expect("text"));
-    let refuse = |config| {
-        // SAFETY: the configuration is alive, the strings live for the call.
-        let status = unsafe { etcd_config_set_credentials(config, username.as_ptr(), password.as_ptr()) };
-        assert_eq!(status, ETCD_ERR_INVALID_ARGUMENT);
-        0
-    };
-    drop(Config::over_v2(&[]).change(refuse));
+    let failure = config_over_v2(&[]).credentials("a:b", "c").check().expect_err("a colon");
+    assert_eq!(failure.kind(), ErrorKind::InvalidArgument);
 }
 
 #[test]
@@ -91,9 +77,9 @@ fn an_endpoint_may_carry_its_own() {
 #[test]
 fn those_of_an_endpoint_go_to_it_alone() {
     let servers = [ScriptedServer::always(Reply::new(500)), ScriptedServer::always(Reply::new(500))];
-    let client =
-        Config::over_v2(&[format!("http://user:pass@{}", servers[0].address()), servers[1].endpoint()]).build();
-    client.get("/foo").expect_err("both fail");
+    let config = config_over_v2(&[format!("http://user:pass@{}", servers[0].address()), servers[1].endpoint()]);
+    let client = Client::new(config).expect("a client");
+    client.keys().get("/foo").wait().expect_err("both fail");
     assert_eq!(authorizations(&servers[0]), [Some("Basic dXNlcjpwYXNz".to_owned())]);
     assert_eq!(authorizations(&servers[1]), [None]);
 }
@@ -107,9 +93,9 @@ fn those_of_the_configuration_go_before_those_of_an_endpoint() {
 #[test]
 fn those_of_an_endpoint_that_is_set_later_are_sent_too() {
     let server = ScriptedServer::always(accepted());
-    let client = Client::over_v2("http://127.0.0.1:1");
-    client.set_endpoints(&[format!("http://user:pass@{}", server.address())]).expect("set");
-    client.get("/foo").expect("answered");
+    let client = client_over_v2("http://127.0.0.1:1");
+    client.set_endpoints([format!("http://user:pass@{}", server.address())]).expect("set");
+    client.keys().get("/foo").wait().expect("answered");
     assert_eq!(authorizations(&server), [Some("Basic dXNlcjpwYXNz".to_owned())]);
 }
 
@@ -120,8 +106,8 @@ fn assert_silent(text: &str) {
     }
 }
 
-fn assert_says_nothing(failure: &Failure) {
-    assert_silent(&format!("{failure:?}"));
+fn assert_says_nothing(failure: &Error) {
+    assert_silent(&texts(failure).join("\n"));
 }
 
 #[test]
@@ -136,19 +122,20 @@ fn no_text_shows_them() {
     let journal = Journal::new();
     let endpoints = [failing.address(), refused.address()].map(|address| format!("http://zoe:quiet@{address}/pfx"));
     for global in [false, true] {
-        let config = journal.on(Config::over_v2(&endpoints), ETCD_LOG_DEBUG);
-        let client = if global { config.credentials("user", "hush") } else { config }.build();
+        let config = journal.on(config_over_v2(&endpoints), LogLevel::Debug);
+        let config = if global { config.credentials("user", "hush") } else { config };
+        let client = Client::new(config).expect("a client");
         let failures = [
-            client.get("/a"),
-            client.set("/a", "x"),
-            client.create("/a", "x"),
-            client.create_in_order("/a", "x", None),
-            client.delete("/a"),
+            client.keys().get("/a").wait(),
+            client.keys().set("/a", "x").wait(),
+            client.keys().create("/a", "x").wait(),
+            client.keys().create_in_order("/a", "x").wait(),
+            client.keys().delete("/a").wait(),
         ];
         for result in failures {
             assert_says_nothing(&result.expect_err("nobody answers"));
         }
-        assert_silent(&client.endpoints().join(" "));
+        assert_silent(&client.endpoints().expect("the endpoints").join(" "));
         client.set_endpoints(&endpoints).expect("set");
     }
     for (_, line) in journal.lines() {
@@ -160,7 +147,7 @@ fn no_text_shows_them() {
 
 #[test]
 fn no_text_shows_those_of_an_endpoint_that_is_refused() {
-    let client = Client::over_v2("http://127.0.0.1:1");
+    let client = client_over_v2("http://127.0.0.1:1");
     for endpoint in [
         "ftp://zoe:quiet@127.0.0.1:1",
         "zoe:quiet@127.0.0.1:1",
@@ -169,16 +156,16 @@ fn no_text_shows_those_of_an_endpoint_that_is_refused() {
         "http://zoe:quiet@quiet:x@127.0.0.1:x",
         "http://zoe:quiet/quiet@127.0.0.1:1",
     ] {
-        assert_says_nothing(&client.set_endpoints(&[endpoint.into()]).expect_err(endpoint));
+        assert_says_nothing(&client.set_endpoints([endpoint]).expect_err(endpoint));
     }
-    assert_eq!(client.endpoints(), ["http://127.0.0.1:1"]);
+    assert_eq!(client.endpoints().expect("the endpoints"), ["http://127.0.0.1:1"]);
 }
 
 #[test]
 fn no_text_shows_a_password_with_a_comma() {
     // A comma is allowed in a password (RFC 3986), but it also stands between two endpoints.
-    let client = Client::over_v2("http://127.0.0.1:1");
-    if let Err(failure) = client.set_endpoints(&["http://zoe:quiet,hush@127.0.0.1:1".into()]) {
+    let client = client_over_v2("http://127.0.0.1:1");
+    if let Err(failure) = client.set_endpoints(["http://zoe:quiet,hush@127.0.0.1:1"]) {
         assert_says_nothing(&failure);
     }
 }

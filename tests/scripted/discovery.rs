@@ -5,8 +5,8 @@ use std::process::Command;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_client::capi::status::*;
-use etcd_test_harness::{Config, Context, Failure, discover};
+use etcd_client::{Client, Context, Discovery, Error, ErrorKind};
+use etcd_test_clients::{config_over_v2, ms};
 use etcd_test_support::{DnsReply, DnsServer, PrivateDir, ScriptedServer, holds_unless_stalled};
 
 use crate::wire::accepted;
@@ -23,9 +23,8 @@ fn server(encrypted: DnsReply, plain: DnsReply) -> DnsServer {
     })
 }
 
-fn ask(servers: &[&DnsServer]) -> Result<Vec<String>, Failure> {
-    let addresses: Vec<String> = servers.iter().map(|server| server.address()).collect();
-    discover(None, Some(&addresses), "example.com", None)
+fn ask(servers: &[&DnsServer]) -> Result<Vec<String>, Error> {
+    Discovery::new().name_servers(servers.iter().map(|server| server.address())).lookup("example.com")
 }
 
 fn one(target: &'static str) -> DnsReply {
@@ -44,12 +43,12 @@ fn https_comes_first_and_either_alone_is_enough() {
     assert_eq!(ask(&[&plain]).expect("http"), ["http://a.example.com:2379"]);
     let empty = server(DnsReply::Records(Vec::new()), DnsReply::Records(Vec::new()));
     // Go returns an empty list.
-    assert_eq!(ask(&[&empty]).expect_err("no records").status, ETCD_ERR_DNS);
+    assert_eq!(ask(&[&empty]).expect_err("no records").kind(), ErrorKind::Dns);
     let none = server(DnsReply::NoSuchName, DnsReply::NoSuchName);
     let failure = ask(&[&none]).expect_err("neither");
-    assert_eq!(failure.status, ETCD_ERR_DNS);
+    assert_eq!(failure.kind(), ErrorKind::Dns);
     assert_eq!(
-        failure.message,
+        failure.to_string(),
         format!(
             "dns lookup errors: {ENCRYPTED}: no such host and {PLAIN}: no such host; check the domain, the service name and its SRV records"
         )
@@ -64,10 +63,11 @@ fn a_service_name_is_a_suffix_of_the_service() {
         "_etcd-client-prod._tcp.example.com" => one("plain"),
         _ => DnsReply::NoSuchName,
     });
-    let found = |service| discover(None, Some(&[server.address()]), "example.com", service);
-    assert_eq!(found(Some("prod")).expect("prod"), ["https://tls:2379", "http://plain:2379"]);
+    let found =
+        |service: &str| Discovery::new().name_servers([server.address()]).service_name(service).lookup("example.com");
+    assert_eq!(found("prod").expect("prod"), ["https://tls:2379", "http://plain:2379"]);
     assert_eq!(server.questions().len(), 2, "each name is asked for once");
-    assert_eq!(found(Some("")).expect_err("none").status, ETCD_ERR_DNS);
+    assert_eq!(found("").expect_err("none").kind(), ErrorKind::Dns);
     let mut asked = server.questions();
     asked.sort();
     asked.dedup();
@@ -94,8 +94,8 @@ fn a_dot_means_not_available_and_nonsense_is_left_out() {
         DnsReply::Records(vec![(0, 0, 0, "no.port"), (0, 0, 1, "sp ace"), (0, 0, 1, "user@host")]),
     );
     let failure = ask(&[&server]).expect_err("nothing that can be used");
-    assert_eq!(failure.status, ETCD_ERR_DNS);
-    assert!(failure.message.contains("no record names a host and port"), "{}", failure.message);
+    assert_eq!(failure.kind(), ErrorKind::Dns);
+    assert!(failure.to_string().contains("no record names a host and port"), "{failure}");
 }
 
 #[test]
@@ -105,13 +105,13 @@ fn the_next_server_is_asked_when_one_fails_and_not_when_one_says_no() {
         let failing = server(DnsReply::Code(code), DnsReply::Code(code));
         assert_eq!(ask(&[&failing, &good]).expect("the second"), ["http://good:2379"]);
         let failure = ask(&[&failing]).expect_err("nobody else");
-        assert!(failure.status == ETCD_ERR_DNS && failure.message.contains(&failing.address()), "{failure:?}");
+        assert!(failure.kind() == ErrorKind::Dns && failure.to_string().contains(&failing.address()), "{failure:?}");
     }
     // A port with no listener.
     let gone = server(DnsReply::Silence, DnsReply::Silence);
     let address = gone.address();
     drop(gone);
-    let found = discover(None, Some(&[address, good.address()]), "example.com", None);
+    let found = Discovery::new().name_servers([address, good.address()]).lookup("example.com");
     assert_eq!(found.expect("the second"), ["http://good:2379"]);
     let none = server(DnsReply::NoSuchName, DnsReply::NoSuchName);
     let before = good.questions().len();
@@ -124,7 +124,8 @@ fn a_silent_server_does_not_use_up_the_time_of_the_next() {
     let (silent, good) = (server(DnsReply::Silence, DnsReply::Silence), server(DnsReply::NoSuchName, one("good")));
     let started = Instant::now();
     let addresses = [silent.address(), good.address()];
-    let found = discover(Some(&Context::with_timeout_ms(2000)), Some(&addresses), "example.com", None);
+    let found =
+        Discovery::new().name_servers(&addresses).context(&Context::with_timeout(ms(2000))).lookup("example.com");
     assert_eq!(found.expect("the second"), ["http://good:2379"]);
     assert!(started.elapsed() < Duration::from_millis(1800), "{:?}", started.elapsed());
 }
@@ -135,8 +136,8 @@ fn noise_is_passed_over_and_a_truncated_answer_is_fetched_by_tcp() {
     assert_eq!(ask(&[&noisy]).expect("the answer"), ["http://real.example.com:2379"]);
     let many: Vec<(u16, u16, u16, &str)> = (1..200).map(|port| (port, 0, port, "many.example.com")).collect();
     let long = server(DnsReply::OnlyByTcp(many), DnsReply::Bytes(b"garbage".to_vec()));
-    let context = Context::with_timeout_ms(3000);
-    let found = discover(Some(&context), Some(&[long.address()]), "example.com", None);
+    let context = Context::with_timeout(ms(3000));
+    let found = Discovery::new().name_servers([long.address()]).context(&context).lookup("example.com");
     // The garbage is no answer at all: that lookup waits in vain, and gives up in time.
     let urls = found.expect("the other lookup's");
     assert_eq!((urls.len(), urls[198].as_str()), (199, "https://many.example.com:199"));
@@ -151,35 +152,40 @@ fn a_lookup_ends_by_its_deadline_or_at_once_by_cancelling() {
         Duration::from_millis(10),
         || {
             let started = Instant::now();
-            let failure = discover(Some(&Context::with_timeout_ms(500)), Some(&addresses), "example.com", None);
+            let failure = Discovery::new()
+                .name_servers(&addresses)
+                .context(&Context::with_timeout(ms(500)))
+                .lookup("example.com");
             let failure = failure.expect_err("silence");
-            failure.status == ETCD_ERR_DNS
-                && failure.message.contains("no answer within")
+            failure.kind() == ErrorKind::Dns
+                && failure.to_string().contains("no answer within")
                 && started.elapsed() < Duration::from_millis(1500)
         },
     );
-    let over = discover(Some(&Context::with_timeout_ms(0)), Some(&addresses), "example.com", None);
-    assert_eq!(over.expect_err("no time at all").status, ETCD_ERR_DEADLINE_EXCEEDED);
+    let over =
+        Discovery::new().name_servers(&addresses).context(&Context::with_timeout(Duration::ZERO)).lookup("example.com");
+    assert_eq!(over.expect_err("no time at all").kind(), ErrorKind::DeadlineExceeded);
     let context = Context::new();
     thread::scope(|scope| {
-        let looking = scope.spawn(|| discover(Some(&context), Some(&addresses), "example.com", None));
+        let looking = scope.spawn(|| Discovery::new().name_servers(&addresses).context(&context).lookup("example.com"));
         thread::sleep(Duration::from_millis(100));
         let started = Instant::now();
         context.cancel();
-        assert_eq!(looking.join().expect("the thread").expect_err("cancelled").status, ETCD_ERR_CANCELED);
+        assert_eq!(looking.join().expect("the thread").expect_err("cancelled").kind(), ErrorKind::Canceled);
         assert!(started.elapsed() < Duration::from_millis(1000), "{:?}", started.elapsed());
     });
 }
 
 #[test]
 fn what_is_no_domain_or_no_address_is_refused() {
-    for (domain, service) in [("", None), ("..", None), ("a..b", None), ("a", Some("b.c"))] {
-        let failure = discover(None, Some(&["127.0.0.1:1".into()]), domain, service).expect_err(domain);
-        assert_eq!(failure.status, ETCD_ERR_INVALID_ARGUMENT, "{domain}: {failure:?}");
+    for (domain, service) in [("", ""), ("..", ""), ("a..b", ""), ("a", "b.c")] {
+        let failure =
+            Discovery::new().name_servers(["127.0.0.1:1"]).service_name(service).lookup(domain).expect_err(domain);
+        assert_eq!(failure.kind(), ErrorKind::InvalidArgument, "{domain}: {failure:?}");
     }
     for servers in [&[][..], &["localhost".to_owned()]] {
-        let failure = discover(None, Some(servers), "a.b", None).expect_err("no address");
-        assert!(failure.status == ETCD_ERR_INVALID_ARGUMENT && failure.message.starts_with("name_servers"));
+        let failure = Discovery::new().name_servers(servers).lookup("a.b").expect_err("no address");
+        assert!(failure.kind() == ErrorKind::InvalidArgument && failure.to_string().starts_with("name_servers"));
     }
 }
 
@@ -198,7 +204,8 @@ fn what_is_found_makes_a_client() {
     let found = ask(&[&server]).expect("an answer");
     // Go keeps the dot at the end of a target.
     assert_eq!(found, [format!("http://localhost:{port}")]);
-    Config::over_v2(&found).build().get("/k").expect("an answer");
+    let client = Client::new(config_over_v2(&found)).expect("a client");
+    client.keys().get("/k").wait().expect("an answer");
 }
 
 /// Set inside the namespace.
@@ -238,9 +245,9 @@ fn ask_the_system() {
         "_etcd-client._tcp.example.com" | "_etcd-client-ssl._tcp.short.lan.example" => one("found.example"),
         _ => DnsReply::NoSuchName,
     });
-    assert_eq!(discover(None, None, "example.com", None).expect("as it is"), ["http://found.example:2379"]);
-    assert_eq!(discover(None, None, "short", None).expect("searched"), ["https://found.example:2379"]);
-    assert_eq!(discover(None, None, "short.", None).expect_err("a whole name").status, ETCD_ERR_DNS);
+    assert_eq!(Discovery::new().lookup("example.com").expect("as it is"), ["http://found.example:2379"]);
+    assert_eq!(Discovery::new().lookup("short").expect("searched"), ["https://found.example:2379"]);
+    assert_eq!(Discovery::new().lookup("short.").expect_err("a whole name").kind(), ErrorKind::Dns);
     assert!(server.questions().len() >= 6);
 }
 
@@ -249,6 +256,7 @@ fn every_client_begins_at_the_target_with_the_lowest_number() {
     let records = vec![(10, 0, 2379, "backup.invalid"), (0, 0, 2379, "main.invalid")];
     let urls = ask(&[&server(DnsReply::NoSuchName, DnsReply::Records(records))]).expect("both");
     for _ in 0..30 {
-        assert_eq!(Config::over_v2(&urls).build().endpoints()[0], "http://main.invalid:2379");
+        let client = Client::new(config_over_v2(&urls)).expect("a client");
+        assert_eq!(client.endpoints().expect("the endpoints")[0], "http://main.invalid:2379");
     }
 }

@@ -1,7 +1,7 @@
 //! Health: what a member says about itself, and what is said of one that says nothing.
 
-use etcd_client::capi::status::*;
-use etcd_test_harness::{Client, Config};
+use etcd_client::{Client, ErrorKind};
+use etcd_test_clients::{client_over_v2, config_over_v2};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Reply, Request, ScriptedServer, refused_endpoint};
 
@@ -13,8 +13,8 @@ fn a_member_is_well_that_has_a_leader(protocol: Protocol) {
     for (does, healthy) in [(Answers, true), (HasNoLeader, false)] {
         let member = protocol.member_by(move |asked| if asked == Asked::Check { does.clone() } else { Answers });
         let client = protocol.client_of([&member]);
-        assert_eq!(client.health(Some(&member.endpoint())), Ok(healthy));
-        assert_eq!(client.health(None), Ok(healthy));
+        assert_eq!(client.health(Some(&member.endpoint())).wait().expect("an answer"), healthy);
+        assert_eq!(client.health(None).wait().expect("an answer"), healthy);
     }
 }
 
@@ -31,9 +31,9 @@ fn both_words_of_every_version_are_understood() {
     ];
     for (reply, healthy) in cases {
         let server = ScriptedServer::always(reply.clone());
-        let client = Client::over_v2(&server.endpoint());
-        assert_eq!(client.health(Some(&server.endpoint())), Ok(healthy), "{reply:?}");
-        assert_eq!(client.health(None), Ok(healthy), "{reply:?}");
+        let client = client_over_v2(&server.endpoint());
+        assert_eq!(client.health(Some(&server.endpoint())).wait().expect("an answer"), healthy, "{reply:?}");
+        assert_eq!(client.health(None).wait().expect("an answer"), healthy, "{reply:?}");
         assert_eq!(server.requests()[0].target, "/health");
     }
 }
@@ -45,9 +45,9 @@ fn a_server_without_v2_is_asked_about_that_before_the_first_health_only() {
         _ => Reply::v2_off(),
     };
     let servers = [(); 2].map(|()| ScriptedServer::by(reply).hearing_id_queries());
-    let client = Config::over_v2(&servers.each_ref().map(ScriptedServer::endpoint)).build();
+    let client = Client::new(config_over_v2(&servers.each_ref().map(ScriptedServer::endpoint))).expect("a client");
     for _ in 0..20 {
-        assert_eq!(client.health(Some(&servers[0].endpoint())), Ok(true));
+        assert!(client.health(Some(&servers[0].endpoint())).wait().expect("an answer"));
     }
     let questions = servers[0].requests().iter().filter(|request| request.path() == "/v2/members").count();
     assert_eq!(questions, 1);
@@ -56,32 +56,40 @@ fn a_server_without_v2_is_asked_about_that_before_the_first_health_only() {
 #[test]
 fn what_is_no_health_report_is_an_error() {
     let cases = [
-        (Reply::v2_off(), ETCD_ERR_UNSUPPORTED),
-        (Reply::json(404, "{}"), ETCD_ERR_UNSUPPORTED),
-        (Reply::json(200, "OK"), ETCD_ERR_INVALID_RESPONSE),
-        (Reply::json(200, r#"{"health":"fine"}"#), ETCD_ERR_INVALID_RESPONSE),
-        (Reply::json(200, "{}"), ETCD_ERR_INVALID_RESPONSE),
-        (Reply::json(403, r#"{"health":"true"}"#), ETCD_ERR_INVALID_RESPONSE),
-        (Reply::new(500), ETCD_ERR_HTTP_STATUS),
-        (Reply::hang_up(), ETCD_ERR_IO),
+        (Reply::v2_off(), ErrorKind::Unsupported),
+        (Reply::json(404, "{}"), ErrorKind::Unsupported),
+        (Reply::json(200, "OK"), ErrorKind::InvalidResponse),
+        (Reply::json(200, r#"{"health":"fine"}"#), ErrorKind::InvalidResponse),
+        (Reply::json(200, "{}"), ErrorKind::InvalidResponse),
+        (Reply::json(403, r#"{"health":"true"}"#), ErrorKind::InvalidResponse),
+        (Reply::new(500), ErrorKind::HttpStatus),
+        (Reply::hang_up(), ErrorKind::Io),
     ];
-    for (reply, status) in cases {
+    for (reply, kind) in cases {
         let server = ScriptedServer::always(reply);
-        let failure = Client::over_v2("http://127.0.0.1:1").health(Some(&server.endpoint())).expect_err("no report");
-        assert_eq!((failure.status, failure.endpoint.clone()), (status, Some(server.endpoint())), "{failure:?}");
+        let failure =
+            client_over_v2("http://127.0.0.1:1").health(Some(&server.endpoint())).wait().expect_err("no report");
+        assert_eq!((failure.kind(), failure.endpoint()), (kind, Some(server.endpoint().as_str())), "{failure:?}");
     }
 }
 
 #[test]
 fn exactly_the_endpoint_that_is_named_is_asked() {
     let (good, refused) = (ScriptedServer::always(Reply::json(200, r#"{"health":"true"}"#)), refused_endpoint());
-    let client = Client::over_v2(&good.endpoint());
-    let failure = client.health(Some(&refused.endpoint())).expect_err("nobody there");
-    assert_eq!((failure.status, failure.endpoint.clone()), (ETCD_ERR_CONNECT, Some(refused.endpoint())), "{failure:?}");
+    let client = client_over_v2(&good.endpoint());
+    let failure = client.health(Some(&refused.endpoint())).wait().expect_err("nobody there");
+    assert_eq!(
+        (failure.kind(), failure.endpoint()),
+        (ErrorKind::Connect, Some(refused.endpoint().as_str())),
+        "{failure:?}"
+    );
     assert!(good.requests().is_empty());
-    let failure = client.health(Some("nonsense")).expect_err("no URL");
-    assert!(failure.status == ETCD_ERR_INVALID_ARGUMENT && failure.message.starts_with("endpoint: "), "{failure:?}");
-    client.health(Some(&format!("{}/etcd/", good.endpoint()))).expect("an answer");
+    let failure = client.health(Some("nonsense")).wait().expect_err("no URL");
+    assert!(
+        failure.kind() == ErrorKind::InvalidArgument && failure.to_string().starts_with("endpoint: "),
+        "{failure:?}"
+    );
+    client.health(Some(&format!("{}/etcd/", good.endpoint()))).wait().expect("an answer");
     assert_eq!(good.requests()[0].target, "/etcd/health");
 }
 
@@ -90,18 +98,18 @@ fn without_an_endpoint_the_first_that_answers_is_asked(protocol: Protocol) {
     let (good, refused) = (protocol.member(Answers), refused_endpoint());
     let client = protocol.client(&[refused.endpoint(), good.endpoint()]);
     for _ in 0..3 {
-        assert_eq!(client.health(None), Ok(true));
+        assert!(client.health(None).wait().expect("an answer"));
     }
     let nobody = protocol.client(&[refused.endpoint()]);
-    assert_eq!(nobody.health(None).expect_err("nobody").status, ETCD_ERR_CLUSTER);
+    assert_eq!(nobody.health(None).wait().expect_err("nobody").kind(), ErrorKind::Cluster);
 }
 
 #[test]
 fn only_the_clients_own_endpoints_get_its_password() {
     let servers = [(); 2].map(|()| ScriptedServer::always(Reply::json(200, r#"{"health":"true"}"#)));
-    let client = Config::over_v2(&[servers[0].endpoint()]).credentials("u", "p").build();
+    let client = Client::new(config_over_v2(&[servers[0].endpoint()]).credentials("u", "p")).expect("a client");
     for server in &servers {
-        client.health(Some(&server.endpoint())).expect("an answer");
+        client.health(Some(&server.endpoint())).wait().expect("an answer");
     }
     assert_eq!(servers[0].requests()[0].header("authorization"), Some("Basic dTpw"));
     assert_eq!(servers[1].requests()[0].header("authorization"), None);

@@ -1,8 +1,8 @@
 //! What is too large or too deep is refused at once, and named, before much has gone out for it.
 
 use etcd_client::testing::messages::TxnRequest;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Delete, Get};
+use etcd_client::{ErrorKind, Outcome};
+use etcd_test_clients::client_over_v2;
 use etcd_test_support::{GrpcReply, Reply, ScriptedGrpc, ScriptedServer};
 use prost::Message;
 
@@ -27,15 +27,15 @@ fn a_key_that_lies_too_deep_for_v3_is_refused_before_the_names_above_it_go_out()
     let (server, key) = (with_short_transactions(), "/a".repeat(LEVELS));
     let client = V3.client(&[server.endpoint()]);
     let failures = [
-        client.set(&key, "v").map(drop),
-        client.create(&key, "v").map(drop),
-        client.create_in_order(&key, "v", None).map(drop),
-        client.delete_with(None, &key, &Delete::default()).map(drop),
-        client.get_with(None, &format!("{key}/"), &Get::default()).map(drop),
+        client.keys().set(&key, "v").wait().map(drop),
+        client.keys().create(&key, "v").wait().map(drop),
+        client.keys().create_in_order(&key, "v").wait().map(drop),
+        client.keys().delete(&key).wait().map(drop),
+        client.keys().get(&format!("{key}/")).wait().map(drop),
     ];
     for failure in failures.map(|told| told.expect_err("too deep")) {
-        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API, ETCD_NOT_APPLIED), "{failure:?}");
-        assert!(failure.message.contains("in 9999 directories") && failure.message.len() < 1000, "{failure:?}");
+        assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::Api, Outcome::NotApplied), "{failure:?}");
+        assert!(failure.to_string().contains("in 9999 directories") && failure.to_string().len() < 1000, "{failure:?}");
     }
     let sent: usize = server.calls().iter().map(|call| call.length).sum();
     assert!(sent < 5 * 10 * key.len(), "{sent} bytes for five calls with a key of {}", key.len());
@@ -44,11 +44,11 @@ fn a_key_that_lies_too_deep_for_v3_is_refused_before_the_names_above_it_go_out()
 #[test]
 fn a_key_that_no_listing_could_show_is_not_written_over_v2() {
     let server = ScriptedServer::always(Reply::etcd(200, 7, r#"{"action":"set","node":{"key":"/a"}}"#));
-    let client = Client::over_v2(&server.endpoint());
-    client.get("/a").expect("v2 is spoken");
-    let failure = client.set(&"/a".repeat(10_000), "v").expect_err("too deep");
-    assert_eq!(failure.status, ETCD_ERR_INVALID_ARGUMENT, "{failure:?}");
-    assert!(failure.message.contains("has 10000 levels"), "{failure:?}");
+    let client = client_over_v2(&server.endpoint());
+    client.keys().get("/a").wait().expect("v2 is spoken");
+    let failure = client.keys().set(&"/a".repeat(10_000), "v").wait().expect_err("too deep");
+    assert_eq!(failure.kind(), ErrorKind::InvalidArgument, "{failure:?}");
+    assert!(failure.to_string().contains("has 10000 levels"), "{failure:?}");
     assert_eq!(server.requests().len(), 1);
 }
 
@@ -58,6 +58,6 @@ fn an_answer_of_empty_nodes_does_not_fill_the_memory() {
     let nodes = "{},".repeat(1 << 20);
     let body = format!(r#"{{"action":"get","node":{{"key":"/a","dir":true,"nodes":[{nodes}{{}}]}}}}"#);
     let server = ScriptedServer::always(Reply::etcd(200, 7, &body));
-    let failure = Client::over_v2(&server.endpoint()).get("/a").expect_err("too many");
-    assert_eq!(failure.status, ETCD_ERR_TOO_LARGE, "{failure:?}");
+    let failure = client_over_v2(&server.endpoint()).keys().get("/a").wait().expect_err("too many");
+    assert_eq!(failure.kind(), ErrorKind::TooLarge, "{failure:?}");
 }

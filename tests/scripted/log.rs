@@ -3,11 +3,11 @@
 use std::io::{Read, Write};
 use std::net::TcpListener;
 use std::process::Command;
+use std::sync::Arc;
 
-pub(crate) use etcd_test_harness::Journal;
-use etcd_test_harness::capi::client::log::*;
-use etcd_test_harness::capi::status::ETCD_ERR_API_NOT_SERVED;
-use etcd_test_harness::{Client, Config, Set};
+use etcd_client::keys::{CreateInOrderOptions, SetOptions};
+use etcd_client::{Client, Config, ErrorKind, LogLevel};
+use etcd_test_clients::{Journal, PATIENT, config_over_v2, ms, starting_at_first};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Reply, ScriptedServer, refused_endpoint};
 
@@ -35,13 +35,13 @@ fn debug_tells_every_attempt_as_a_curl_command() {
     let server = ScriptedServer::always(accepted());
     let at = |path: &str| format!("{}/v2/keys{path}", server.endpoint());
     let journal = Journal::new();
-    let client = journal.on(Config::over_v2(&[server.endpoint()]), ETCD_LOG_DEBUG).build();
-    client.get("/it's $HOME").expect("answered");
-    client.set("/a", "b'c\"d `e` $f \\ @g\n").expect("answered");
-    client.set_with(None, "/d", "", &Set { dir: true, ..Set::default() }).expect("answered");
-    client.create_in_order("/q", "x", Some(5000)).expect("answered");
-    client.delete("/a").expect("answered");
-    let lines = journal.texts(ETCD_LOG_DEBUG);
+    let client = Client::new(journal.on(config_over_v2(&[server.endpoint()]), LogLevel::Debug)).expect("a client");
+    client.keys().get("/it's $HOME").wait().expect("answered");
+    client.keys().set("/a", "b'c\"d `e` $f \\ @g\n").wait().expect("answered");
+    client.keys().set_with("/d", "", &SetOptions::new().dir(true)).wait().expect("answered");
+    client.keys().create_in_order_with("/q", "x", &CreateInOrderOptions::new().ttl(ms(5000))).wait().expect("answered");
+    client.keys().delete("/a").wait().expect("answered");
+    let lines = journal.texts(LogLevel::Debug);
     let form = "Content-Type: application/x-www-form-urlencoded";
     let expected = [
         ["-X", "GET", &at("/it%27s%20$HOME?quorum=true&recursive=false&sorted=false")].join("\n"),
@@ -59,14 +59,14 @@ fn debug_tells_every_attempt_as_a_curl_command() {
 fn a_logged_command_can_be_pasted_and_sends_the_same_request() {
     let server = ScriptedServer::always(accepted());
     let journal = Journal::new();
-    let client = journal.on(Config::over_v2(&[server.endpoint()]), ETCD_LOG_DEBUG).build();
-    client.get("/a{b,c}[1-3]/it's").expect("answered");
-    client.create("/a", "b'c d&e").expect("answered");
-    client.delete("/a").expect("answered");
+    let client = Client::new(journal.on(config_over_v2(&[server.endpoint()]), LogLevel::Debug)).expect("a client");
+    client.keys().get("/a{b,c}[1-3]/it's").wait().expect("answered");
+    client.keys().create("/a", "b'c d&e").wait().expect("answered");
+    client.keys().delete("/a").wait().expect("answered");
     if etcd_test_support::skips_without_program("curl") {
         return;
     }
-    for (line, sent) in without_reads_before_writes(&journal.texts(ETCD_LOG_DEBUG)).zip(server.requests()) {
+    for (line, sent) in without_reads_before_writes(&journal.texts(LogLevel::Debug)).zip(server.requests()) {
         let before = server.requests().len();
         let pasted = format!("{} --silent --noproxy '*'", line);
         Command::new("sh").arg("-c").arg(&pasted).output().expect("a shell");
@@ -81,10 +81,10 @@ fn debug_tells_redirects_and_other_endpoints_too() {
     let first = ScriptedServer::always(Reply::new(307).header("Location", &format!("{}/x?y=z", target.endpoint())));
     let second = ScriptedServer::always(accepted());
     let journal = Journal::new();
-    let config = || journal.on(Config::over_v2(&[first.endpoint(), second.endpoint()]), ETCD_LOG_DEBUG);
-    let client = Client::starting_at_first(config, &first.endpoint());
-    client.set_with(None, "/a", "b", &resent()).expect("answered");
-    let mut urls: Vec<_> = journal.texts(ETCD_LOG_DEBUG).iter().map(|line| words(line)[2].clone()).collect();
+    let config = journal.on(config_over_v2(&[first.endpoint(), second.endpoint()]), LogLevel::Debug);
+    let client = starting_at_first(&config, &first.endpoint());
+    client.keys().set_with("/a", "b", &resent()).wait().expect("answered");
+    let mut urls: Vec<_> = journal.texts(LogLevel::Debug).iter().map(|line| words(line)[2].clone()).collect();
     urls.retain(|url| !url.ends_with("/v2/members") && !url.ends_with("/version"));
     let expected = [
         format!("{}/v2/keys/a", first.endpoint()),
@@ -99,10 +99,10 @@ fn debug_tells_redirects_and_other_endpoints_too() {
 fn debug_tells_every_request_of_v3_without_what_it_says() {
     let member = Protocol::V3.member(Answers);
     let journal = Journal::new();
-    let client = journal.on(Protocol::V3.config(&[member.endpoint()]), ETCD_LOG_DEBUG).build();
-    client.get("/name").expect("answered");
-    client.set_with(None, "/name", "value", &resent()).expect("answered");
-    let lines = journal.texts(ETCD_LOG_DEBUG);
+    let client = Client::new(journal.on(Protocol::V3.config(&[member.endpoint()]), LogLevel::Debug)).expect("a client");
+    client.keys().get("/name").wait().expect("answered");
+    client.keys().set_with("/name", "value", &resent()).wait().expect("answered");
+    let lines = journal.texts(LogLevel::Debug);
     let asked = ["KV/Range", "KV/Txn"].map(|method| format!("gRPC {}/etcdserverpb.{method} with ", member.endpoint()));
     assert!(lines.len() == 2 && lines.iter().zip(&asked).all(|(line, asked)| line.starts_with(asked)), "{lines:?}");
 }
@@ -113,15 +113,16 @@ fn warn_tells_every_endpoint_that_failed_and_why(protocol: Protocol) {
     let journal = Journal::new();
     // As the last endpoint, the gateway would be asked repeatedly, and for so long that the call might go back to the first.
     let client =
-        protocol.client_with(&[failing.endpoint(), refused.endpoint()], |config| journal.on(config, ETCD_LOG_WARN));
-    let failure = client.get("/a").expect_err("nobody answers");
+        protocol.client_with(&[failing.endpoint(), refused.endpoint()], |config| journal.on(config, LogLevel::Warn));
+    let failure = client.keys().get("/a").wait().expect_err("nobody answers");
     let mut lines = journal.lines();
     lines.retain(|(_, line)| !line.contains("has chosen without an answer"));
-    assert_eq!((lines.len(), failure.list.len()), (2, 2), "{lines:?}");
-    for ((level, line), cause) in lines.iter().zip(&failure.list) {
-        assert_eq!(*level, ETCD_LOG_WARN);
-        let endpoint = cause.endpoint.as_ref().expect("an endpoint");
-        let (_, why) = cause.message.split_once(endpoint).expect("the endpoint in its message");
+    assert_eq!((lines.len(), failure.list().len()), (2, 2), "{lines:?}");
+    for ((level, line), cause) in lines.iter().zip(failure.list()) {
+        assert_eq!(*level, LogLevel::Warn);
+        let endpoint = cause.endpoint().expect("an endpoint");
+        let message = cause.to_string();
+        let (_, why) = message.split_once(endpoint).expect("the endpoint in its message");
         assert!(line.matches(endpoint).count() == 1 && line.contains(why), "{line}");
     }
 }
@@ -130,9 +131,9 @@ fn warn_tells_every_endpoint_that_failed_and_why(protocol: Protocol) {
 fn an_endpoint_gets_one_line_when_it_fails_and_one_when_it_is_back(protocol: Protocol) {
     let member = protocol.member_in_turn([FailsInTwoLines, FailsInTwoLines, FailsInTwoLines, Answers]);
     let journal = Journal::new();
-    let client = journal.on(protocol.config(&[member.endpoint()]), ETCD_LOG_INFO).build();
-    let failures = (0..10).take_while(|_| client.get("/a").is_err()).count();
-    let [(ETCD_LOG_WARN, failed), (ETCD_LOG_INFO, back)] = &journal.lines()[..] else {
+    let client = Client::new(journal.on(protocol.config(&[member.endpoint()]), LogLevel::Info)).expect("a client");
+    let failures = (0..10).take_while(|_| client.keys().get("/a").wait().is_err()).count();
+    let [(LogLevel::Warn, failed), (LogLevel::Info, back)] = &journal.lines()[..] else {
         panic!("{:?}", journal.lines())
     };
     assert!(failures > 1 && failed.starts_with(&format!("endpoint {} failed: ", member.endpoint())), "{failed}");
@@ -143,12 +144,13 @@ fn an_endpoint_gets_one_line_when_it_fails_and_one_when_it_is_back(protocol: Pro
 fn a_denial_over_v2_names_the_user_the_operation_and_the_key() {
     let denial = r#"{"errorCode":110,"message":"The request requires user authentication","cause":"x","index":0}"#;
     let server = ScriptedServer::always(Reply::json(401, denial));
-    let client = Config::over_v2(&[server.endpoint()]).credentials("bob", "hush").build();
-    let (set, get) = (client.set("/a", "v").expect_err("denied"), client.get("/b").expect_err("denied"));
-    assert!(set.message.contains("; user 'bob' may not set '/a'; "), "{set:?}");
-    assert!(get.message.contains("; user 'bob' may not get '/b'; "), "{get:?}");
-    let client = Config::over_v2(&[server.endpoint().replace("//", "//hush:hush@")]).build();
-    let message = client.delete("/a").expect_err("denied").message;
+    let client = Client::new(config_over_v2(&[server.endpoint()]).credentials("bob", "hush")).expect("a client");
+    let set = client.keys().set("/a", "v").wait().expect_err("denied");
+    let get = client.keys().get("/b").wait().expect_err("denied");
+    assert!(set.to_string().contains("; user 'bob' may not set '/a'; "), "{set:?}");
+    assert!(get.to_string().contains("; user 'bob' may not get '/b'; "), "{get:?}");
+    let client = Client::new(config_over_v2(&[server.endpoint().replace("//", "//hush:hush@")])).expect("a client");
+    let message = client.keys().delete("/a").wait().expect_err("denied").to_string();
     assert!(message.contains("in the endpoint's URL may not delete '/a'") && !message.contains("hush"), "{message}");
 }
 
@@ -166,21 +168,21 @@ fn a_call_over_grpc_at_the_peer_port_names_the_client_port() {
             open.push(stream);
         }
     });
-    let client = Config::over_v2(std::slice::from_ref(&url)).patient().build();
-    let failure = client.kv().get("k").expect_err("no gRPC");
-    assert_eq!(failure.status, ETCD_ERR_API_NOT_SERVED);
-    assert!(failure.message.starts_with(&format!("{url} is etcd's peer port")), "{failure:?}");
-    assert!(failure.message.contains("use its client URLs: http://a:2379"), "{failure:?}");
+    let client = Client::new(config_over_v2(std::slice::from_ref(&url)).request_timeout(PATIENT)).expect("a client");
+    let failure = client.kv().get("k").wait().expect_err("no gRPC");
+    assert_eq!(failure.kind(), ErrorKind::ApiNotServed);
+    assert!(failure.to_string().starts_with(&format!("{url} is etcd's peer port")), "{failure:?}");
+    assert!(failure.to_string().contains("use its client URLs: http://a:2379"), "{failure:?}");
 }
 
 #[on_both_protocols]
 fn messages_and_logged_lines_are_one_line_whatever_the_server_says(protocol: Protocol) {
     let member = protocol.member(FailsInTwoLines);
     let journal = Journal::new();
-    let client = journal.on(protocol.config(&[member.endpoint()]), ETCD_LOG_DEBUG).build();
-    let failure = client.create("/a", "x").expect_err("it fails");
+    let client = Client::new(journal.on(protocol.config(&[member.endpoint()]), LogLevel::Debug)).expect("a client");
+    let failure = client.keys().create("/a", "x").wait().expect_err("it fails");
     let lines = journal.lines().into_iter().map(|line| line.1);
-    for line in lines.chain([failure.message, failure.list[0].message.clone()]) {
+    for line in lines.chain([failure.to_string(), failure.list().next().expect("an entry").to_string()]) {
         assert!(!line.contains(char::is_control), "{line:?}");
     }
 }
@@ -188,28 +190,31 @@ fn messages_and_logged_lines_are_one_line_whatever_the_server_says(protocol: Pro
 #[on_both_protocols]
 fn a_level_has_itself_and_all_before_it(protocol: Protocol) {
     let (refused, other) = (refused_endpoint(), protocol.member(Answers));
-    let levels = |most: i32| {
+    let levels = |most: LogLevel| {
         let journal = Journal::new();
-        let client = journal.on(protocol.config(&[refused.endpoint()]), most).build();
-        client.get("/a").expect_err("refused");
-        client.set_endpoints(&[other.endpoint()]).expect("changed");
-        client.get("/a").expect("answered");
+        let client = Client::new(journal.on(protocol.config(&[refused.endpoint()]), most)).expect("a client");
+        client.keys().get("/a").wait().expect_err("refused");
+        client.set_endpoints([other.endpoint()]).expect("changed");
+        client.keys().get("/a").wait().expect("answered");
         let mut levels: Vec<_> = journal.lines().iter().map(|line| line.0).collect();
         levels.dedup();
         levels
     };
-    assert!(levels(ETCD_LOG_ERROR).is_empty());
-    assert_eq!(levels(ETCD_LOG_WARN), [ETCD_LOG_WARN]);
-    assert_eq!(levels(ETCD_LOG_INFO), [ETCD_LOG_WARN, ETCD_LOG_INFO]);
-    assert_eq!(levels(ETCD_LOG_DEBUG), [ETCD_LOG_DEBUG, ETCD_LOG_WARN, ETCD_LOG_INFO, ETCD_LOG_DEBUG, ETCD_LOG_INFO]);
+    assert!(levels(LogLevel::Error).is_empty());
+    assert_eq!(levels(LogLevel::Warn), [LogLevel::Warn]);
+    assert_eq!(levels(LogLevel::Info), [LogLevel::Warn, LogLevel::Info]);
+    assert_eq!(
+        levels(LogLevel::Debug),
+        [LogLevel::Debug, LogLevel::Warn, LogLevel::Info, LogLevel::Debug, LogLevel::Info]
+    );
 }
 
 #[test]
 fn info_tells_the_new_endpoints() {
     let journal = Journal::new();
-    let client = journal.on(Config::over_v2(&["http://a:1".into()]), ETCD_LOG_INFO).build();
-    client.set_endpoints(&["http://b:2".into()]).expect("changed");
-    let lines = journal.texts(ETCD_LOG_INFO);
+    let client = Client::new(journal.on(config_over_v2(&["http://a:1".into()]), LogLevel::Info)).expect("a client");
+    client.set_endpoints(["http://b:2"]).expect("changed");
+    let lines = journal.texts(LogLevel::Info);
     assert!(lines.len() == 1 && lines[0].contains("http://b:2"), "{lines:?}");
 }
 
@@ -217,37 +222,30 @@ fn info_tells_the_new_endpoints() {
 fn a_success_is_worth_no_line_below_debug(protocol: Protocol) {
     let member = protocol.member_in_turn([Answers, Refuses]);
     let journal = Journal::new();
-    let client = journal.on(protocol.config(&[member.endpoint()]), ETCD_LOG_INFO).build();
-    client.get("/a").expect("answered");
-    client.get("/a").expect_err("a refusal is an answer");
+    let client = Client::new(journal.on(protocol.config(&[member.endpoint()]), LogLevel::Info)).expect("a client");
+    client.keys().get("/a").wait().expect("answered");
+    client.keys().get("/a").wait().expect_err("a refusal is an answer");
     assert_eq!(journal.lines(), Vec::new());
 }
 
 #[test]
-fn no_function_is_no_log() {
-    let server = ScriptedServer::always(accepted());
-    let journal = Journal::new();
-    let config = journal.on(Config::over_v2(&[server.endpoint()]), ETCD_LOG_DEBUG);
-    // SAFETY: the configuration is alive, and NULL switches logging off.
-    let off = |config| unsafe { etcd_config_set_log(config, ETCD_LOG_DEBUG, None, std::ptr::null_mut(), None) };
-    config.change(off).build().get("/a").expect("answered");
-    assert_eq!((journal.lines(), journal.holders()), (Vec::new(), 1));
-}
-
-#[test]
 fn the_users_data_are_dropped_when_nobody_can_log_any_more() {
-    let journal = Journal::new();
-    let config = journal.on(Config::over_v2(&["http://a:1".into()]), ETCD_LOG_DEBUG);
-    assert_eq!(journal.holders(), 2);
-    let client = config.build();
-    assert_eq!(journal.holders(), 2);
+    let data = Arc::new(());
+    let logging = |config: Config, level| {
+        let held = data.clone();
+        config.log(level, move |_, _| drop(held.clone()))
+    };
+    let config = logging(config_over_v2(&["http://a:1".into()]), LogLevel::Debug);
+    assert_eq!(Arc::strong_count(&data), 2);
+    let client = Client::new(config).expect("a client");
+    assert_eq!(Arc::strong_count(&data), 2);
     drop(client);
-    assert_eq!(journal.holders(), 1);
+    assert_eq!(Arc::strong_count(&data), 1);
     // A logger that takes the place of another lets it go.
-    let config = journal.on(journal.on(Config::over_v2(&[]), ETCD_LOG_DEBUG), ETCD_LOG_WARN);
-    assert_eq!(journal.holders(), 2);
+    let config = logging(logging(config_over_v2(&[]), LogLevel::Debug), LogLevel::Warn);
+    assert_eq!(Arc::strong_count(&data), 2);
     drop(config);
-    assert_eq!(journal.holders(), 1);
+    assert_eq!(Arc::strong_count(&data), 1);
 }
 
 #[test]
@@ -257,10 +255,10 @@ fn the_password_of_a_user_that_is_made_or_changed_is_never_logged() {
         "GET" => Reply::json(404, r#"{"message":"auth: User bob does not exist."}"#),
         _ => Reply::json(201, r#"{"user":"bob","roles":null}"#),
     });
-    let client = journal.on(Config::over_v2(&[server.endpoint()]), ETCD_LOG_DEBUG).build();
-    client.auth().user_add("bob", "se\"cret").expect("added");
-    let _ = client.auth().user_change_password("bob", "se\"cret");
-    let lines = journal.texts(ETCD_LOG_DEBUG);
+    let client = Client::new(journal.on(config_over_v2(&[server.endpoint()]), LogLevel::Debug)).expect("a client");
+    client.users().add("bob", "se\"cret").wait().expect("added");
+    let _ = client.users().change_password("bob", "se\"cret").wait();
+    let lines = journal.texts(LogLevel::Debug);
     assert_eq!(lines.iter().filter(|line| line.contains(r#""password":"PASSWORD""#)).count(), 2, "{lines:?}");
     assert!(lines.iter().all(|line| !line.contains("cret")), "{lines:?}");
 }

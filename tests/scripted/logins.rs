@@ -4,13 +4,11 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 use std::time::Duration;
 
-use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_V3, etcd_config_set_protocol};
-use etcd_test_harness::capi::client::log::ETCD_LOG_DEBUG;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, Watch};
+use etcd_client::{ApiCode, Client, Config, ErrorKind, LogLevel, Outcome};
+use etcd_test_clients::{Journal, ms};
 use etcd_test_support::{Gate, GrpcReply, ScriptedGrpc, wait_until};
 
-use crate::log::Journal;
+use crate::member::Protocol::V3;
 
 pub(crate) const AUTHENTICATE: &str = "/etcdserverpb.Auth/Authenticate";
 const INVALID_ARGUMENT: u32 = 3;
@@ -40,13 +38,11 @@ fn strict(lasts: usize) -> ScriptedGrpc {
 }
 
 fn config(endpoint: &str) -> Config {
-    // SAFETY: the configuration is alive.
-    let v3 = |config| unsafe { etcd_config_set_protocol(config, ETCD_PROTOCOL_V3) };
-    Config::new(&[endpoint.to_owned()]).change(v3)
+    V3.config(&[endpoint.to_owned()])
 }
 
 fn client(endpoint: &str) -> Client {
-    config(endpoint).credentials("bob", "hush").build()
+    Client::new(config(endpoint).credentials("bob", "hush")).expect("a client")
 }
 
 pub(crate) fn logins(server: &ScriptedGrpc) -> usize {
@@ -59,7 +55,7 @@ fn many_calls_at_once_wait_for_one_login() {
     let client = client(&server.endpoint());
     thread::scope(|scope| {
         for _ in 0..20 {
-            scope.spawn(|| client.members_list(None).expect("the members"));
+            scope.spawn(|| client.members().list().wait().expect("the members"));
         }
     });
     assert_eq!((logins(&server), server.calls().len()), (1, 21));
@@ -77,11 +73,12 @@ fn a_given_token_is_sent_without_a_login_and_its_refusal_is_final() {
             _ => GrpcReply::refusal(UNAUTHENTICATED, &format!("etcdserver: invalid auth token {GIVEN}")),
         }
     });
-    let client = config(&server.endpoint()).credentials("bob", "hush").token(GIVEN).build();
-    client.members_list(None).expect("the token is valid");
-    let failure = client.kv().put("a", "2").expect_err("the token has expired");
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API, ETCD_NOT_APPLIED), "{failure:?}");
-    assert!(failure.message.contains("invalid auth token ***"), "{failure:?}");
+    let config = config(&server.endpoint()).credentials("bob", "hush").set("token", GIVEN);
+    let client = Client::new(config).expect("a client");
+    client.members().list().wait().expect("the token is valid");
+    let failure = client.kv().put("a", "2").wait().expect_err("the token has expired");
+    assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::Api, Outcome::NotApplied), "{failure:?}");
+    assert!(failure.to_string().contains("invalid auth token ***"), "{failure:?}");
     let tokens: Vec<_> = server.calls().iter().map(|call| call.header("token").map(str::to_owned)).collect();
     assert_eq!((logins(&server), tokens), (0, vec![Some(GIVEN.to_owned()); 2]));
 }
@@ -96,7 +93,8 @@ fn a_client_without_a_login_also_repeats_a_write_that_met_a_change_of_users() {
             _ => GrpcReply::message(&[]),
         }
     });
-    config(&server.endpoint()).build().members_update(None, "1", &["http://127.0.0.1:1"]).expect("the second try");
+    let client = Client::new(config(&server.endpoint())).expect("a client");
+    client.members().update(1, ["http://127.0.0.1:1"]).wait().expect("the second try");
     assert_eq!(server.calls().len(), 2);
 }
 
@@ -104,8 +102,8 @@ fn a_client_without_a_login_also_repeats_a_write_that_met_a_change_of_users() {
 fn a_call_with_an_old_token_goes_out_again_with_a_new_one() {
     let server = strict(1);
     let client = client(&server.endpoint());
-    client.members_list(None).expect("the members");
-    client.members_update(None, "1", &["http://127.0.0.1:1"]).expect("a write that was refused has done nothing");
+    client.members().list().wait().expect("the members");
+    client.members().update(1, ["http://127.0.0.1:1"]).wait().expect("a write that was refused has done nothing");
     let tokens: Vec<_> = server.calls().iter().map(|call| call.header("token").map(str::to_owned)).collect();
     assert_eq!(tokens, [None, Some("t1".into()), Some("t1".into()), None, Some("t2".into())]);
 }
@@ -113,8 +111,8 @@ fn a_call_with_an_old_token_goes_out_again_with_a_new_one() {
 #[test]
 fn a_server_that_takes_no_token_is_not_asked_for_ever() {
     let server = strict(0);
-    let failure = client(&server.endpoint()).members_list(None).expect_err("no token is right");
-    assert_eq!((failure.status, failure.http_status), (ETCD_ERR_MEMBERS, 401), "{failure:?}");
+    let failure = client(&server.endpoint()).members().list().wait().expect_err("no token is right");
+    assert_eq!((failure.kind(), failure.http_status()), (ErrorKind::Members, Some(401)), "{failure:?}");
     assert!(logins(&server) <= 3, "{} logins", logins(&server));
 }
 
@@ -122,9 +120,13 @@ fn a_server_that_takes_no_token_is_not_asked_for_ever() {
 fn a_wrong_password_ends_the_call_before_it_is_sent() {
     let words = "etcdserver: authentication failed, invalid user ID or password";
     let server = ScriptedGrpc::always(GrpcReply::refusal(INVALID_ARGUMENT, words));
-    let failure = client(&server.endpoint()).set("/a", "x").expect_err("a wrong password");
-    assert_eq!((failure.status, failure.api_code, failure.http_status), (ETCD_ERR_API, 110, 401), "{failure:?}");
-    assert_eq!((failure.outcome, server.calls().len()), (ETCD_NOT_APPLIED, logins(&server)));
+    let failure = client(&server.endpoint()).keys().set("/a", "x").wait().expect_err("a wrong password");
+    assert_eq!(
+        (failure.kind(), failure.api_code(), failure.http_status()),
+        (ErrorKind::Api, Some(ApiCode::UNAUTHORIZED), Some(401)),
+        "{failure:?}"
+    );
+    assert_eq!((failure.outcome(), server.calls().len()), (Outcome::NotApplied, logins(&server)));
 }
 
 #[test]
@@ -132,17 +134,17 @@ fn a_wrong_password_is_the_first_thing_that_is_told() {
     let words = "etcdserver: authentication failed, invalid user ID or password";
     let server = ScriptedGrpc::always(GrpcReply::refusal(INVALID_ARGUMENT, words));
     let asked = |client: &Client| {
-        let watched = || client.watch("/a", &Watch::default())?.next_within(5000).map(drop);
-        let keys = [client.get("/a").err(), client.set("/a", "x").err(), watched().err()];
-        let others = [client.members_list(None).err(), client.auth().user_list().err()];
-        keys.into_iter().chain(others).map(|failure| failure.expect("refused").message).collect::<Vec<_>>()
+        let watched = || client.keys().watch("/a")?.next().timeout(ms(5000)).wait().map(drop);
+        let keys = [client.keys().get("/a").wait().err(), client.keys().set("/a", "x").wait().err(), watched().err()];
+        let others = [client.members().list().wait().err(), client.users().list().wait().err()];
+        keys.into_iter().chain(others).map(|failure| failure.expect("refused").to_string()).collect::<Vec<_>>()
     };
     let url = server.endpoint();
     for message in asked(&client(&url)) {
         assert!(message.starts_with(&format!("wrong user name or password for 'bob' at {url}")), "{message}");
         assert!(message.len() < 160, "{message}");
     }
-    for message in asked(&config(&url.replace("http://", "http://bob:hush@")).build()) {
+    for message in asked(&Client::new(config(&url.replace("http://", "http://bob:hush@"))).expect("a client")) {
         assert!(
             message.starts_with(&format!("wrong user name or password in the endpoint's URL at {url}")),
             "{message}"
@@ -153,10 +155,10 @@ fn a_wrong_password_is_the_first_thing_that_is_told() {
 #[test]
 fn who_gives_no_name_is_told_that_one_is_wanted() {
     let server = ScriptedGrpc::always(GrpcReply::refusal(INVALID_ARGUMENT, "etcdserver: user name is empty"));
-    let client = config(&server.endpoint()).build();
+    let client = Client::new(config(&server.endpoint())).expect("a client");
     let wanted = format!("a user name and a password are wanted at {}", server.endpoint());
-    for failure in [client.get("/a").err(), client.members_list(None).err()] {
-        let message = failure.expect("refused").message;
+    for failure in [client.keys().get("/a").wait().err(), client.members().list().wait().err()] {
+        let message = failure.expect("refused").to_string();
         assert!(message.starts_with(&wanted), "{message}");
     }
 }
@@ -180,10 +182,10 @@ fn where_auth_is_off_calls_go_without_a_token_until_one_is_refused() {
         _ => GrpcReply::message(&[]),
     });
     let client = client(&server.endpoint());
-    client.members_list(None).expect("auth is off");
-    client.members_list(None).expect("auth is off");
+    client.members().list().wait().expect("auth is off");
+    client.members().list().wait().expect("auth is off");
     assert_eq!(logins(&server), 1);
-    client.members_update(None, "1", &["http://127.0.0.1:1"]).expect("auth is on");
+    client.members().update(1, ["http://127.0.0.1:1"]).wait().expect("auth is on");
     assert_eq!(logins(&server), 2);
 }
 
@@ -191,10 +193,10 @@ fn where_auth_is_off_calls_go_without_a_token_until_one_is_refused() {
 fn a_user_of_one_endpoint_logs_in_nowhere_else() {
     let (own, other) = (strict(usize::MAX), strict(usize::MAX));
     let with_user = own.endpoint().replace("http://", "http://bob:hush@");
-    let client = config(&with_user).endpoints(&[other.endpoint()]).build();
+    let client = Client::new(V3.config(&[with_user, other.endpoint()])).expect("a client");
     for _ in 0..2 {
-        let _ = client.members_list(None);
-        client.set_endpoints(&[other.endpoint()]).expect("the other alone");
+        let _ = client.members().list().wait();
+        client.set_endpoints([other.endpoint()]).expect("the other alone");
     }
     assert_eq!(logins(&other), 0);
     assert!(other.calls().iter().all(|call| call.header("token").is_none()));
@@ -204,9 +206,10 @@ fn a_user_of_one_endpoint_logs_in_nowhere_else() {
 fn neither_password_nor_token_is_ever_logged() {
     let server = strict(1);
     let journal = Journal::new();
-    let client = journal.on(config(&server.endpoint()).credentials("bob", "hush"), ETCD_LOG_DEBUG).build();
-    client.members_list(None).expect("the members");
-    client.members_list(None).expect("the members");
+    let config = journal.on(config(&server.endpoint()).credentials("bob", "hush"), LogLevel::Debug);
+    let client = Client::new(config).expect("a client");
+    client.members().list().wait().expect("the members");
+    client.members().list().wait().expect("the members");
     let lines: String = journal.lines().into_iter().map(|(_, line)| line + "\n").collect();
     assert!(lines.contains("logs in at") && !lines.contains("hush") && !lines.contains("t1"), "{lines}");
 }
@@ -215,22 +218,22 @@ fn neither_password_nor_token_is_ever_logged() {
 #[test]
 fn a_login_that_is_slower_than_each_deadline_succeeds_across_calls() {
     let server = ScriptedGrpc::by(|call| match call.method == AUTHENTICATE {
-        true => GrpcReply::silence().wait(&opens_after(300)).followed_by(token("t")),
+        true => GrpcReply::silence().wait(&opens_after(ms(300))).followed_by(token("t")),
         false => crate::member::v3::answer(call),
     });
     let (client, mut message) = (client(&server.endpoint()), String::new());
     wait_until("a call with the token", || {
-        let result = client.kv_with(Some(&Context::with_timeout_ms(100))).get("k");
-        result.map_err(|failure| message += &failure.message).is_ok()
+        let result = client.kv().get("k").timeout(ms(100)).wait();
+        result.map_err(|failure| message += &failure.to_string()).is_ok()
     });
     assert!(message.contains("while waiting for the login token of"), "{message}");
 }
 
-fn opens_after(ms: u64) -> Gate {
+fn opens_after(pause: Duration) -> Gate {
     let gate = Gate::new();
     let opened = gate.clone();
     thread::spawn(move || {
-        thread::sleep(Duration::from_millis(ms));
+        thread::sleep(pause);
         opened.open();
     });
     gate

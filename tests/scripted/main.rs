@@ -4,9 +4,6 @@
 //! What the client promises whichever protocol it speaks is written once, for a `member` that speaks both, and runs as `NAME::v2`
 //! and `NAME::v3`. Other tests look at what only one of them has.
 
-// C strings are read as C reads them.
-#![allow(clippy::disallowed_methods)]
-
 mod administration;
 mod auth;
 mod auto_sync;

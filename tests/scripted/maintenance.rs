@@ -1,9 +1,8 @@
 //! Maintenance calls and learners: where requests go, and failures that a real etcd rarely shows.
 
-use etcd_client::capi::refusal_codes::ETCD_API_UNHEALTHY_CLUSTER;
-use etcd_client::capi::status::*;
 use etcd_client::testing::messages::*;
-use etcd_test_harness::{Client, Config, MemberStatus};
+use etcd_client::{ApiCode, Client, ErrorKind, Outcome};
+use etcd_test_clients::{PATIENT, config};
 use etcd_test_support::{GrpcReply, ScriptedGrpc, refused_endpoint};
 use prost::Message;
 
@@ -18,7 +17,7 @@ fn count(server: &ScriptedGrpc, method: &str) -> usize {
 }
 
 fn client(endpoints: &[String]) -> Client {
-    V3.client_with(endpoints, Config::patient)
+    V3.client_with(endpoints, |config| config.request_timeout(PATIENT))
 }
 
 #[test]
@@ -38,28 +37,19 @@ fn a_status_comes_from_the_named_endpoint_or_the_first_that_responds() {
         is_learner: true,
         errors: vec!["full".into()],
     }));
-    let expected = MemberStatus {
-        cluster_id: "f".repeat(16),
-        member_id: "a".into(),
-        revision: 1,
-        leader_id: "b".into(),
-        version: "3.6.4".into(),
-        storage_version: "3.6.0".into(),
-        db_size: 2,
-        db_size_in_use: 3,
-        db_quota: 4,
-        is_downgrading: true,
-        downgrade_version: "3.5.0".into(),
-        raft_index: 5,
-        raft_term: 6,
-        raft_applied_index: 7,
-        is_learner: true,
-        errors: vec!["full".into()],
-    };
     let dead = refused_endpoint();
     let client = client(&[dead.endpoint(), server.endpoint()]);
-    assert_eq!(client.maintenance().status(None), Ok(expected));
-    assert_eq!(client.maintenance().status(Some(&dead.endpoint())).expect_err("dead").status, ETCD_ERR_CONNECT);
+    let status = client.maintenance().status(None).wait().expect("a status");
+    assert_eq!([status.cluster_id, status.member_id, status.leader_id], [u64::MAX, 0xa, 0xb]);
+    assert_eq!([status.version, status.storage_version, status.downgrade_version], ["3.6.4", "3.6.0", "3.5.0"]);
+    assert_eq!([status.revision, status.db_size, status.db_size_in_use, status.db_quota], [1, 2, 3, 4]);
+    assert_eq!([status.raft_index, status.raft_term, status.raft_applied_index], [5, 6, 7]);
+    assert!(status.is_learner && status.is_downgrading);
+    assert_eq!(status.errors, ["full"]);
+    assert_eq!(
+        client.maintenance().status(Some(&dead.endpoint())).wait().expect_err("dead").kind(),
+        ErrorKind::Connect
+    );
 }
 
 #[test]
@@ -68,9 +58,10 @@ fn another_url_gets_no_password_unasked_or_in_plain_text() {
     let demands_user = GrpcReply::refusal(3, "etcdserver: user name is empty");
     for (scheme, answer, succeeds) in [("http", reply(()), true), ("https", demands_user, false)] {
         let other = ScriptedGrpc::always(answer);
-        let client =
-            Config::new(&[format!("{scheme}://{}", own.address())]).credentials("root", "secret").patient().build();
-        assert_eq!(client.maintenance().status(Some(&other.endpoint())).is_ok(), succeeds);
+        let config =
+            config(&[format!("{scheme}://{}", own.address())]).credentials("root", "secret").request_timeout(PATIENT);
+        let client = Client::new(config).expect("a client");
+        assert_eq!(client.maintenance().status(Some(&other.endpoint())).wait().is_ok(), succeeds);
         assert_eq!(count(&other, "Authenticate"), 0);
     }
 }
@@ -85,8 +76,9 @@ fn a_learner_is_asked_with_the_token_of_a_voter() {
         None => GrpcReply::refusal(9, "etcdserver: rpc not supported for learner"),
         Some(_) => reply(StatusResponse { is_learner: true, ..StatusResponse::default() }),
     });
-    let client = Config::new(&[learner.endpoint(), voter.endpoint()]).credentials("root", "secret").patient().build();
-    assert!(client.maintenance().status(Some(&learner.endpoint())).expect("a status").is_learner);
+    let config = config(&[learner.endpoint(), voter.endpoint()]).credentials("root", "secret").request_timeout(PATIENT);
+    let client = Client::new(config).expect("a client");
+    assert!(client.maintenance().status(Some(&learner.endpoint())).wait().expect("a status").is_learner);
 }
 
 #[test]
@@ -104,7 +96,7 @@ fn a_transfer_passes_followers_and_a_deposed_leader() {
         member(2, 2, GrpcReply::refusal(9, "etcdserver: not leader")),
         member(3, 3, reply(())),
     ];
-    client(&members.each_ref().map(ScriptedGrpc::endpoint)).maintenance().move_leader("1").expect("moved");
+    client(&members.each_ref().map(ScriptedGrpc::endpoint)).maintenance().move_leader(1).wait().expect("moved");
     assert_eq!(members.each_ref().map(|member| count(member, "MoveLeader")), [0, 1, 1]);
 }
 
@@ -114,16 +106,21 @@ fn a_change_of_members_reports_its_outcome_and_is_sent_once() {
     for (answer, expected) in [
         (
             GrpcReply::refusal(14, "etcdserver: unhealthy cluster"),
-            (ETCD_ERR_MEMBERS, ETCD_API_UNHEALTHY_CLUSTER, ETCD_NOT_APPLIED),
+            (ErrorKind::Members, Some(ApiCode::UNHEALTHY_CLUSTER), Outcome::NotApplied),
         ),
-        (GrpcReply::head().close(), (ETCD_ERR_IO, 0, ETCD_MAYBE_APPLIED)),
+        (GrpcReply::head().close(), (ErrorKind::Io, None, Outcome::MaybeApplied)),
     ] {
         let first =
             ScriptedGrpc::by(move |call| if call.method.ends_with("/Watch") { reply(()) } else { answer.clone() });
         let second = ScriptedGrpc::always(reply(()));
         let client = || client(&[first.endpoint(), second.endpoint()]);
-        for result in [client().members_add_learner(&peer.endpoint()).map(drop), client().members_promote("a")] {
-            assert_eq!(result.map_err(|failure| (failure.status, failure.api_code, failure.outcome)), Err(expected));
+        for result in
+            [client().members().add_learner([peer.endpoint()]).wait().map(drop), client().members().promote(0xa).wait()]
+        {
+            assert_eq!(
+                result.map_err(|failure| (failure.kind(), failure.api_code(), failure.outcome())),
+                Err(expected)
+            );
         }
     }
 }
@@ -135,8 +132,8 @@ fn a_server_that_ignores_an_option_is_reported() {
         false => reply(()),
     });
     let client = client(&[server.endpoint()]);
-    let failure = client.auth().user_add_without_password("bob").expect_err("too old");
-    assert_eq!((failure.status, count(&server, "UserAdd")), (ETCD_ERR_UNSUPPORTED, 0));
-    let failure = client.members_add_learner(&server.endpoint()).expect_err("too old");
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_UNSUPPORTED, ETCD_APPLIED));
+    let failure = client.users().add_without_password("bob").wait().expect_err("too old");
+    assert_eq!((failure.kind(), count(&server, "UserAdd")), (ErrorKind::Unsupported, 0));
+    let failure = client.members().add_learner([server.endpoint()]).wait().expect_err("too old");
+    assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::Unsupported, Outcome::Applied));
 }

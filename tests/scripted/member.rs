@@ -8,8 +8,8 @@ pub(crate) mod v3;
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
-use etcd_test_harness::{Client, Config};
+use etcd_client::{Client, Config};
+use etcd_test_clients::{config, config_over_v2};
 use etcd_test_support::{Cut, Gate, Place, ScriptedGrpc, ScriptedServer, wait_until};
 
 /// How client and member speak to each other. Tests get it from `on_both_protocols`.
@@ -126,8 +126,8 @@ impl Protocol {
     /// The configuration of a client that speaks it.
     pub(crate) fn config(self, endpoints: &[String]) -> Config {
         match self {
-            Protocol::V2 => Config::over_v2(endpoints),
-            Protocol::V3 => Config::new(endpoints).protocol(ETCD_PROTOCOL_V3),
+            Protocol::V2 => config_over_v2(endpoints),
+            Protocol::V3 => config(endpoints).protocol(etcd_client::Protocol::V3),
         }
     }
 
@@ -139,8 +139,8 @@ impl Protocol {
     /// The same with other settings.
     pub(crate) fn client_with(self, endpoints: &[String], configure: impl Fn(Config) -> Config) -> Client {
         loop {
-            let client = configure(self.config(endpoints)).build();
-            if client.endpoints() == endpoints {
+            let client = Client::new(configure(self.config(endpoints))).expect("a client");
+            if client.endpoints().expect("the endpoints") == endpoints {
                 return client;
             }
         }

@@ -2,16 +2,17 @@
 
 use std::time::{Duration, Instant};
 
-use etcd_client::capi::status::*;
-use etcd_test_harness::{Client, Context, Get, Watch};
+use etcd_client::keys::WatchOptions;
+use etcd_client::{ApiCode, Context, ErrorKind};
+use etcd_test_clients::{client_over_v2, ms};
 use etcd_test_support::{Place, Reply, Request, ScriptedServer};
 
 use crate::watching::*;
 
-const IDLE_MS: i64 = 400;
+const IDLE: Duration = ms(400);
 
-fn quiet_watch() -> Watch {
-    Watch { idle_timeout_ms: IDLE_MS, ..after(19) }
+fn quiet_watch() -> WatchOptions {
+    after(19).idle_timeout(IDLE)
 }
 
 /// A member whose watches are quiet, and that answers questions about itself in this way.
@@ -38,8 +39,8 @@ fn asked_for(server: &ScriptedServer, path: &str) -> bool {
 fn is_left(bad: &ScriptedServer) -> bool {
     let other = good();
     let client = starting_at_first(&[bad.endpoint(), other.endpoint()]);
-    let watcher = watch(&client, &quiet_watch());
-    watcher.next_within(4 * IDLE_MS).is_ok()
+    let mut watcher = watch(&client, &quiet_watch());
+    watcher.next().timeout(4 * IDLE).wait().is_ok()
 }
 
 #[test]
@@ -95,10 +96,10 @@ fn is_left_in_time_behind(ending: &[String]) {
         false => alive(30).stall_at(Place::Start),
     });
     let other = good();
-    let watcher = watch(&starting_at_first(&[bad.endpoint(), other.endpoint()]), &quiet_watch());
-    assert_eq!(indexes(&watcher, 1), [20]);
+    let mut watcher = watch(&starting_at_first(&[bad.endpoint(), other.endpoint()]), &quiet_watch());
+    assert_eq!(indexes(&mut watcher, 1), [20]);
     let started = Instant::now();
-    assert_eq!(indexes(&watcher, 1), [21]);
+    assert_eq!(indexes(&mut watcher, 1), [21]);
     assert!(started.elapsed() < Duration::from_millis(4000), "{:?}", started.elapsed());
 }
 
@@ -109,15 +110,15 @@ fn a_look_that_stands_still_between_calls_keeps_no_watch_from_its_questions() {
         "/v2/keys/slow" => alive(30).stall_at(Place::Start),
         _ => alive(30),
     });
-    let client = Client::over_v2(&server.endpoint());
-    let context = Context::with_timeout_ms(300);
-    client.get_with(Some(&context), "/slow", &Get::default()).expect_err("it is silent");
+    let client = client_over_v2(&server.endpoint());
+    let context = Context::with_timeout(ms(300));
+    client.keys().get("/slow").context(&context).wait().expect_err("it is silent");
     std::thread::sleep(Duration::from_millis(700));
-    let failure = client.get("/k").expect_err("an answer");
-    assert_eq!(failure.api_code, 100, "{failure:?}");
-    let watcher = watch(&client, &quiet_watch());
-    let failure = watcher.next_within(4 * IDLE_MS).expect_err("no event");
-    assert_eq!((failure.status, failure.list.len()), (ETCD_ERR_DEADLINE_EXCEEDED, 0), "{failure:?}");
+    let failure = client.keys().get("/k").wait().expect_err("an answer");
+    assert_eq!(failure.api_code(), Some(ApiCode::KEY_NOT_FOUND), "{failure:?}");
+    let mut watcher = watch(&client, &quiet_watch());
+    let failure = watcher.next().timeout(4 * IDLE).wait().expect_err("no event");
+    assert_eq!((failure.kind(), failure.list().len()), (ErrorKind::DeadlineExceeded, 0), "{failure:?}");
     let targets: Vec<_> = server.requests().into_iter().map(|request| request.target).collect();
     let streams = server.requests().iter().filter(|request| request.query().contains("stream=true")).count();
     assert_eq!(streams, 1, "one stream, which goes on: {targets:#?}");
@@ -130,12 +131,12 @@ mod slow {
     #[test]
     fn with_the_default_limit_a_quiet_member_is_asked_less_than_ten_times_a_minute() {
         let server = member(|_| alive(30));
-        let client = Client::over_v2(&server.endpoint());
-        let watchers: Vec<_> = (0..20).map(|_| watch(&client, &after(19))).collect();
+        let client = client_over_v2(&server.endpoint());
+        let mut watchers: Vec<_> = (0..20).map(|_| watch(&client, &after(19))).collect();
         let started = Instant::now();
         std::thread::scope(|scope| {
-            for watcher in &watchers {
-                scope.spawn(|| watcher.next_within(8000).expect_err("nothing happens"));
+            for watcher in &mut watchers {
+                scope.spawn(|| watcher.next().timeout(ms(8000)).wait().expect_err("nothing happens"));
             }
         });
         let checks = server.requests().iter().filter(|request| is_check(request)).count();

@@ -1,6 +1,6 @@
 //! Calls at a server that breaks the rules of HTTP/2, or uses it oddly.
 
-use etcd_test_harness::capi::status::*;
+use etcd_client::Outcome;
 use etcd_test_support::scripted_grpc::frame::{DATA, END_HEADERS, Frame, GOAWAY, HEADERS, PING, RST_STREAM};
 use etcd_test_support::{GrpcReply, ScriptedGrpc, wait_until};
 
@@ -26,10 +26,10 @@ fn write(script: Script) -> Result<(), String> {
         GrpcReply::raw(script(call.stream, frames).concat()).close()
     });
     let client = V3.client(&[server.endpoint()]);
-    client.get("/k").expect("a read");
-    client.create("/k", "v").map(drop).map_err(|failure| {
-        assert_eq!((failure.outcome, writes(&server)), (ETCD_MAYBE_APPLIED, 1), "{failure:?}");
-        failure.message
+    client.keys().get("/k").wait().expect("a read");
+    client.keys().create("/k", "v").wait().map(drop).map_err(|failure| {
+        assert_eq!((failure.outcome(), writes(&server)), (Outcome::MaybeApplied, 1), "{failure:?}");
+        failure.to_string()
     })
 }
 
@@ -93,9 +93,9 @@ fn the_answer_to_a_bandwidth_ping_is_not_held_back_for_good() {
         false => answer(call),
     });
     let client = V3.client(&[server.endpoint()]);
-    client.create("/k", "v").expect("a write");
+    client.keys().create("/k", "v").wait().expect("a write");
     wait_until("the ping is answered", || {
-        client.get("/k").expect("a read");
+        client.keys().get("/k").wait().expect("a read");
         server.pongs() > 0
     });
     assert_eq!((server.pongs(), server.connections()), (1, 1));

@@ -1,13 +1,15 @@
 //! Every keys call, so that a promise can be checked for each.
 
-use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
-use etcd_test_harness::{Client, Context, Delete, Failure, Get, Response, Set};
+use std::time::Duration;
+
+use etcd_client::keys::{DeleteOptions, GetOptions, Keys, Response, SetOptions};
+use etcd_client::{Call, Client, Context, Error, Outcome, Protocol};
 use etcd_test_support::Reply;
 
 pub(crate) struct Operation {
     pub(crate) name: &'static str,
     pub(crate) effect: Effect,
-    run: fn(&Client, Option<&Context>) -> Result<Response, Failure>,
+    call: fn(Keys<'_>) -> Call<Response>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -19,12 +21,12 @@ pub(crate) enum Effect {
 }
 
 impl Operation {
-    pub(crate) fn run(&self, client: &Client) -> Result<Response, Failure> {
-        (self.run)(client, None)
+    pub(crate) fn run(&self, client: &Client) -> Result<Response, Error> {
+        (self.call)(client.keys()).wait()
     }
 
-    pub(crate) fn run_with(&self, client: &Client, context: &Context) -> Result<Response, Failure> {
-        (self.run)(client, Some(context))
+    pub(crate) fn run_with(&self, client: &Client, context: &Context) -> Result<Response, Error> {
+        (self.call)(client.keys()).context(context).wait()
     }
 
     /// Whether it may be sent again after it may have been acted on.
@@ -38,75 +40,68 @@ impl Operation {
     }
 
     /// What its failure says when the server may have acted on it.
-    pub(crate) fn outcome_when_unknown(&self) -> i32 {
-        if self.effect == Effect::Read { 0 } else { 1 }
+    pub(crate) fn outcome_when_unknown(&self) -> Outcome {
+        if self.effect == Effect::Read { Outcome::NotApplied } else { Outcome::MaybeApplied }
     }
 }
 
 /// The options of a set that may be applied twice.
-pub(crate) fn resent() -> Set<'static> {
-    Set { resend: Some(true), ..Set::default() }
+pub(crate) fn resent() -> SetOptions {
+    SetOptions::new().resend(true)
 }
 
 /// A write that must not be sent twice, for tests of the transport. Over v3 no read precedes it.
-pub(crate) fn write_once(client: &Client, value: &str) -> Result<(), Failure> {
+pub(crate) fn write_once(client: &Client, value: &str) -> Result<(), Error> {
     match client.protocol() {
-        ETCD_PROTOCOL_V3 => client.kv().put("/k", value).map(drop),
-        _ => client.create("/k", value).map(drop),
+        Protocol::V3 => client.kv().put("/k", value).wait().map(drop),
+        _ => client.keys().create("/k", value).wait().map(drop),
     }
 }
 
-/// Those that the harness gives a context.
-pub(crate) fn with_context() -> impl Iterator<Item = &'static Operation> {
-    OPERATIONS.iter().filter(|operation| operation.name != "create in order")
-}
+const TTL: Duration = Duration::from_secs(5);
 
 pub(crate) const OPERATIONS: &[Operation] = &[
-    Operation { name: "get", effect: Effect::Read, run: |c, x| c.get_with(x, "/k", &Get::default()) },
+    Operation { name: "get", effect: Effect::Read, call: |keys| keys.get("/k") },
     Operation {
         name: "quorum get",
         effect: Effect::Read,
-        run: |c, x| c.get_with(x, "/k", &Get { quorum: true, ..Get::default() }),
+        call: |keys| keys.get_with("/k", &GetOptions::new().quorum(true)),
     },
-    Operation { name: "set", effect: Effect::ResentSet, run: |c, x| c.set_with(x, "/k", "v", &resent()) },
+    Operation { name: "set", effect: Effect::ResentSet, call: |keys| keys.set_with("/k", "v", &resent()) },
     Operation {
         name: "set with TTL",
         effect: Effect::ResentSet,
-        run: |c, x| c.set_with(x, "/k", "v", &Set { ttl_ms: Some(5000), ..resent() }),
+        call: |keys| keys.set_with("/k", "v", &resent().ttl(TTL)),
     },
-    Operation { name: "create", effect: Effect::OneShot, run: |c, x| c.create_with(x, "/k", "v") },
-    Operation {
-        name: "update",
-        effect: Effect::OneShot,
-        run: |c, x| c.set_with(x, "/k", "v", &Set { prev_exist: 1, ..Set::default() }),
-    },
+    Operation { name: "create", effect: Effect::OneShot, call: |keys| keys.create("/k", "v") },
+    Operation { name: "update", effect: Effect::OneShot, call: |keys| keys.update("/k", "v") },
     Operation {
         name: "compare-and-swap by value",
         effect: Effect::OneShot,
-        run: |c, x| c.set_with(x, "/k", "v", &Set { prev_value: Some("u"), ..Set::default() }),
+        call: |keys| keys.set_with("/k", "v", &SetOptions::new().prev_value("u")),
     },
     Operation {
         name: "compare-and-swap by index",
         effect: Effect::OneShot,
-        run: |c, x| c.set_with(x, "/k", "v", &Set { prev_index: 7, ..Set::default() }),
+        call: |keys| keys.set_with("/k", "v", &SetOptions::new().prev_index(7)),
     },
     Operation {
         name: "make a directory",
         effect: Effect::OneShot,
-        run: |c, x| c.set_with(x, "/k", "", &Set { dir: true, ..Set::default() }),
+        call: |keys| keys.set_with("/k", "", &SetOptions::new().dir(true)),
     },
     Operation {
         name: "refresh",
         effect: Effect::OneShot,
-        run: |c, x| c.set_with(x, "/k", "", &Set { refresh: true, ttl_ms: Some(5000), ..Set::default() }),
+        call: |keys| keys.set_with("/k", "", &SetOptions::new().refresh(true).ttl(TTL)),
     },
-    Operation { name: "delete", effect: Effect::OneShot, run: |c, x| c.delete_with(x, "/k", &Delete::default()) },
+    Operation { name: "delete", effect: Effect::OneShot, call: |keys| keys.delete("/k") },
     Operation {
         name: "compare-and-delete",
         effect: Effect::OneShot,
-        run: |c, x| c.delete_with(x, "/k", &Delete { prev_index: 7, ..Delete::default() }),
+        call: |keys| keys.delete_with("/k", &DeleteOptions::new().prev_index(7)),
     },
-    Operation { name: "create in order", effect: Effect::OneShot, run: |c, _| c.create_in_order("/k", "v", None) },
+    Operation { name: "create in order", effect: Effect::OneShot, call: |keys| keys.create_in_order("/k", "v") },
 ];
 
 /// An answer that is right for every operation.

@@ -6,9 +6,9 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_client::capi::client::config::*;
-use etcd_client::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, Failure, Get, Watch};
+use etcd_client::keys::WatchOptions;
+use etcd_client::{Client, Context, Error, ErrorKind, Outcome};
+use etcd_test_clients::{PATIENT, ValueText, client_over_v2, config_over_v2, kinds, ms, starting_at_first};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Gate, Place, Reply, Request, ScriptedServer, wait_until};
 
@@ -21,7 +21,7 @@ use crate::operations::success;
 const LIMIT: usize = 10_000;
 
 fn limited(server: &ScriptedServer) -> Client {
-    Config::over_v2(&[server.endpoint()]).max_response_bytes(10_000).build()
+    Client::new(config_over_v2(&[server.endpoint()]).set("max_response_bytes", "10000")).expect("a client")
 }
 
 /// An answer whose body has that many bytes.
@@ -35,36 +35,36 @@ fn in_chunks_of(size: usize, body: &str) -> Reply {
 }
 
 /// A read that fails and a write that may have been applied.
-fn fail(client: &Client) -> [Failure; 2] {
-    let read = client.get("/k").expect_err("a read");
-    let write = client.create("/k", "v").expect_err("a write");
-    assert_eq!((read.outcome, write.outcome), (ETCD_NOT_APPLIED, ETCD_MAYBE_APPLIED), "{read:?} {write:?}");
+fn fail(client: &Client) -> [Error; 2] {
+    let read = client.keys().get("/k").wait().expect_err("a read");
+    let write = client.keys().create("/k", "v").wait().expect_err("a write");
+    assert_eq!((read.outcome(), write.outcome()), (Outcome::NotApplied, Outcome::MaybeApplied), "{read:?} {write:?}");
     [read, write]
 }
 
 #[test]
 fn a_limit_of_answers_that_can_be_none_is_refused() {
-    let config = etcd_config_new();
-    for (bytes, status) in [(0, ETCD_ERR_INVALID_ARGUMENT), (-1, ETCD_ERR_INVALID_ARGUMENT), (1, 0), (i64::MAX, 0)] {
-        // SAFETY: the configuration is alive.
-        assert_eq!(unsafe { etcd_config_set_max_response_bytes(config, bytes) }, status, "{bytes}");
+    let refusal = |bytes: i64| config_over_v2(&[]).set("max_response_bytes", bytes.to_string()).check().err();
+    for bytes in [0, -1] {
+        assert_eq!(refusal(bytes).expect("refused").kind(), ErrorKind::InvalidArgument, "{bytes}");
     }
-    // SAFETY: it is ours.
-    unsafe { etcd_config_free(config) };
+    for bytes in [1, i64::MAX] {
+        assert!(refusal(bytes).is_none(), "{bytes}");
+    }
 }
 
 #[on_both_protocols]
 fn an_answer_over_the_limit_is_refused_with_the_setting_that_allows_it(protocol: Protocol) {
     let member = protocol.member(Drips(LARGE, Duration::ZERO));
-    let client = protocol.client_with(&[member.endpoint()], |config| config.max_response_bytes(10_000));
+    let client = protocol.client_with(&[member.endpoint()], |config| config.set("max_response_bytes", "10000"));
     for failure in fail(&client) {
-        assert_eq!(failure.status, ETCD_ERR_TOO_LARGE, "{failure:?}");
-        assert!(failure.message.contains("etcd_config_set_max_response_bytes"), "{}", failure.message);
+        assert_eq!(failure.kind(), ErrorKind::TooLarge, "{failure:?}");
+        assert!(failure.to_string().contains("the setting max_response_bytes"), "{failure}");
     }
 }
 
 #[test]
-fn an_answer_over_the_limit_is_refused_in_words_that_name_the_setter() {
+fn an_answer_over_the_limit_is_refused_in_words_that_name_the_setting() {
     let over = body_of(LIMIT + 1);
     let announced = Reply::etcd(200, 1, &over[..1]).header("Content-Length", &over.len().to_string());
     let replies = [
@@ -78,13 +78,13 @@ fn an_answer_over_the_limit_is_refused_in_words_that_name_the_setter() {
     for reply in replies {
         let server = ScriptedServer::always(reply);
         for failure in fail(&limited(&server)) {
-            assert_eq!((failure.status, failure.http_status), (ETCD_ERR_TOO_LARGE, 200), "{failure:?}");
-            assert!(failure.message.contains("10000 bytes"), "{}", failure.message);
-            assert!(failure.message.contains("etcd_config_set_max_response_bytes"), "{}", failure.message);
+            assert_eq!((failure.kind(), failure.http_status()), (ErrorKind::TooLarge, Some(200)), "{failure:?}");
+            assert!(failure.to_string().contains("10000 bytes"), "{failure}");
+            assert!(failure.to_string().contains("the setting max_response_bytes"), "{failure}");
         }
     }
     for reply in [Reply::etcd(200, 1, &body_of(LIMIT)), in_chunks_of(1000, &body_of(LIMIT))] {
-        limited(&ScriptedServer::always(reply)).get("/k").expect("an answer at the limit");
+        limited(&ScriptedServer::always(reply)).keys().get("/k").wait().expect("an answer at the limit");
     }
 }
 
@@ -92,23 +92,24 @@ fn an_answer_over_the_limit_is_refused_in_words_that_name_the_setter() {
 fn an_event_over_the_limit_is_refused_and_never_whole_in_memory() {
     let stream = Reply::etcd(200, 1, "").unfinished_chunks(body_of(LIMIT * 2).as_bytes()[..LIMIT + 1000].chunks(1000));
     let server = ScriptedServer::always(stream.stall_at(Place::End));
-    let failure = limited(&server).watch_key("/k").next().expect_err("too large");
-    assert_eq!(failure.status, ETCD_ERR_TOO_LARGE, "{failure:?}");
-    assert!(failure.message.contains("etcd_config_set_max_response_bytes"), "{}", failure.message);
+    let mut watcher = limited(&server).keys().watch("/k").expect("a watcher");
+    let failure = watcher.next().wait().expect_err("too large");
+    assert_eq!(failure.kind(), ErrorKind::TooLarge, "{failure:?}");
+    assert!(failure.to_string().contains("the setting max_response_bytes"), "{failure}");
 }
 
 /// Each of these endpoints is passed over by a read; a write ends there.
 fn assert_no_http(reply: &Reply, word: &str) {
     let (endless, well) = (ScriptedServer::always(reply.clone()), ScriptedServer::always(success()));
-    let [read, write] = fail(&Client::over_v2(&endless.endpoint()));
-    assert_eq!((read.status, read.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_INVALID_RESPONSE]), "{read:?}");
-    assert_eq!(write.status, ETCD_ERR_INVALID_RESPONSE, "{write:?}");
+    let [read, write] = fail(&client_over_v2(&endless.endpoint()));
+    assert_eq!((read.kind(), kinds(&read)), (ErrorKind::Cluster, vec![ErrorKind::InvalidResponse]), "{read:?}");
+    assert_eq!(write.kind(), ErrorKind::InvalidResponse, "{write:?}");
     for failure in [read, write] {
-        assert!(failure.message.contains(word) && failure.message.contains(&endless.endpoint()), "{}", failure.message);
+        assert!(failure.to_string().contains(word) && failure.to_string().contains(&endless.endpoint()), "{failure}");
     }
     let endpoints = [endless.endpoint(), well.endpoint()];
-    let client = Client::starting_at_first(|| Config::over_v2(&endpoints), &endpoints[0]);
-    client.get("/k").expect("the other endpoint answers");
+    let client = starting_at_first(&config_over_v2(&endpoints), &endpoints[0]);
+    client.keys().get("/k").wait().expect("the other endpoint answers");
 }
 
 #[test]
@@ -135,15 +136,16 @@ fn interim_heads_without_an_end_are_no_answer() {
     }
     // reqwest discards them unseen, so to the client the server is silent.
     let server = ScriptedServer::always(reply);
-    let client = Config::over_v2(&[server.endpoint()]).header_timeout_ms(500).request_timeout_ms(60_000).build();
+    let config = config_over_v2(&[server.endpoint()]).set("header_timeout", "500ms").request_timeout(PATIENT);
+    let client = Client::new(config).expect("a client");
     let [read, write] = fail(&client);
-    assert_eq!((read.statuses(), write.status), (vec![ETCD_ERR_TIMEOUT], ETCD_ERR_TIMEOUT), "{read:?} {write:?}");
+    assert_eq!((kinds(&read), write.kind()), (vec![ErrorKind::Timeout], ErrorKind::Timeout), "{read:?} {write:?}");
 }
 
 #[test]
 fn a_head_within_the_limits_is_read() {
     let reply = (0..80).fold(success(), |reply, number| reply.header(&format!("X-{number}"), &"x".repeat(700)));
-    Client::over_v2(&ScriptedServer::always(reply).endpoint()).get("/k").expect("an answer");
+    client_over_v2(&ScriptedServer::always(reply).endpoint()).keys().get("/k").wait().expect("an answer");
 }
 
 #[test]
@@ -168,13 +170,12 @@ fn chunks_with_endless_extensions_or_trailers_are_no_answer() {
 fn a_body_that_trickles_ends_with_the_deadline(protocol: Protocol) {
     let member = protocol.member(Drips(1, Duration::from_millis(1)));
     let client = || protocol.client_of([&member]);
-    let within = |ms| Context::with_timeout_ms(ms);
     let started = Instant::now();
-    let read = client().get_with(Some(&within(300)), "/k", &Get::default()).expect_err("late");
-    let write = client().create_with(Some(&within(300)), "/k", "v").expect_err("late");
+    let read = client().keys().get("/k").timeout(ms(300)).wait().expect_err("late");
+    let write = client().keys().create("/k", "v").timeout(ms(300)).wait().expect_err("late");
     assert!(started.elapsed() < Duration::from_secs(5), "{:?}", started.elapsed());
-    assert_eq!((read.status, read.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_NOT_APPLIED));
-    assert_eq!((write.status, write.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_MAYBE_APPLIED));
+    assert_eq!((read.kind(), read.outcome()), (ErrorKind::DeadlineExceeded, Outcome::NotApplied));
+    assert_eq!((write.kind(), write.outcome()), (ErrorKind::DeadlineExceeded, Outcome::MaybeApplied));
 }
 
 // Whenever it is read from, there is more.
@@ -182,10 +183,10 @@ fn a_body_that_trickles_ends_with_the_deadline(protocol: Protocol) {
 fn tiny_chunks_without_a_pause_do_not_keep_a_call_from_its_deadline() {
     let head = "HTTP/1.1 200 OK\r\nX-Etcd-Index: 7\r\nTransfer-Encoding: chunked\r\n\r\n";
     let server = ScriptedServer::always(Reply::raw(head.to_owned() + &"1\r\n \r\n".repeat(5_000_000)));
-    let client = Config::over_v2(&[server.endpoint()]).request_timeout_ms(300).build();
+    let client = Client::new(config_over_v2(&[server.endpoint()]).request_timeout(ms(300))).expect("a client");
     let started = Instant::now();
-    for result in [client.get("/k"), client.get_async("/k").finish()] {
-        assert_eq!(result.expect_err("no answer").status, ETCD_ERR_DEADLINE_EXCEEDED);
+    for result in [client.keys().get("/k").wait(), client.keys().get("/k").start().wait()] {
+        assert_eq!(result.expect_err("no answer").kind(), ErrorKind::DeadlineExceeded);
     }
     assert!(started.elapsed() < Duration::from_secs(4), "{:?}", started.elapsed());
 }
@@ -201,9 +202,6 @@ fn processor_time() -> Duration {
 // Over v2 an endpoint has 128 places, and a later call waits for its turn.
 #[on_both_protocols]
 fn more_calls_than_places_wait_for_one(protocol: Protocol) {
-    if etcd_test_harness::skips_with_futures("the places of blocking calls") {
-        return;
-    }
     let gate = Gate::new();
     let member = protocol.member(WaitsAt(Place::Start, gate.clone()));
     let client = protocol.client_of([&member]);
@@ -212,7 +210,7 @@ fn more_calls_than_places_wait_for_one(protocol: Protocol) {
     let connections = thread::scope(|scope| {
         let call = || {
             start.wait();
-            client.get_with(Some(&context), "/k", &Get::default()).map(drop)
+            client.keys().get("/k").context(&context).wait().map(drop)
         };
         let calls: Vec<_> = (0..200).map(|_| scope.spawn(call)).collect();
         member.wait_for_calls(if protocol == Protocol::V2 { 128 } else { 200 });
@@ -229,24 +227,22 @@ fn more_calls_than_places_wait_for_one(protocol: Protocol) {
 #[test]
 fn a_call_that_waits_for_a_place_can_be_cancelled_and_has_sent_nothing() {
     let protocol = Protocol::V2;
-    if etcd_test_harness::skips_with_futures("the places of blocking calls") {
-        return;
-    }
     let silent = protocol.member(IsSilent);
     let client = protocol.client_of([&silent]);
     let (busy, waiting) = (Context::new(), Context::new());
-    let call = |context| client.get_with(Some(context), "/k", &Get::default()).expect_err("ended");
+    let call = |context| client.keys().get("/k").context(context).wait().expect_err("ended");
     thread::scope(|scope| {
         let calls: Vec<_> = (0..128).map(|_| scope.spawn(|| call(&busy))).collect();
         silent.wait_for_calls(128);
-        let late = client.create_with(Some(&Context::with_timeout_ms(50)), "/k", "v").expect_err("late");
-        assert_eq!((late.status, late.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_NOT_APPLIED));
-        let cancelled = scope.spawn(|| client.create_with(Some(&waiting), "/k", "v").expect_err("cancelled"));
+        let late = client.keys().create("/k", "v").timeout(ms(50)).wait().expect_err("late");
+        assert_eq!((late.kind(), late.outcome()), (ErrorKind::DeadlineExceeded, Outcome::NotApplied));
+        let cancelled =
+            scope.spawn(|| client.keys().create("/k", "v").context(&waiting).wait().expect_err("cancelled"));
         waiting.cancel();
         let cancelled = cancelled.join().expect("it returns");
-        assert_eq!((cancelled.status, cancelled.outcome), (ETCD_ERR_CANCELED, ETCD_NOT_APPLIED));
+        assert_eq!((cancelled.kind(), cancelled.outcome()), (ErrorKind::Canceled, Outcome::NotApplied));
         busy.cancel();
-        assert!(calls.into_iter().all(|call| call.join().expect("it returns").status == ETCD_ERR_CANCELED));
+        assert!(calls.into_iter().all(|call| call.join().expect("it returns").kind() == ErrorKind::Canceled));
     });
     assert_eq!(silent.calls(), 128);
 }
@@ -257,11 +253,11 @@ fn a_crowd_of_asynchronous_calls_that_nobody_answers_sends_no_more_than_it_has_p
     let silent = protocol.member(IsSilent);
     let client = protocol.client_of([&silent]);
     // The same time for all, however long it takes to begin them.
-    let context = Context::with_timeout_ms(400);
-    let calls: Vec<_> = (0..2000).map(|_| client.get_async_with(Some(&context), "/k")).collect();
-    let failures: Vec<_> = calls.iter().map(|call| call.finish().expect_err("silent")).collect();
-    assert!(failures.iter().all(|failure| failure.status == ETCD_ERR_DEADLINE_EXCEEDED), "{failures:?}");
-    let waited = failures.iter().filter(|failure| failure.message.contains("nothing was sent")).count();
+    let context = Context::with_timeout(ms(400));
+    let calls: Vec<_> = (0..2000).map(|_| client.keys().get("/k").context(&context).start()).collect();
+    let failures: Vec<_> = calls.into_iter().map(|call| call.wait().expect_err("silent")).collect();
+    assert!(failures.iter().all(|failure| failure.kind() == ErrorKind::DeadlineExceeded), "{failures:?}");
+    let waited = failures.iter().filter(|failure| failure.to_string().contains("nothing was sent")).count();
     assert!(waited >= 2000 - 64, "{waited}");
     assert!(silent.connections() <= 128, "{} connections", silent.connections());
 }
@@ -275,14 +271,16 @@ fn asynchronous_writes_that_wait_leave_places_to_reads(protocol: Protocol) {
         Asked::Write => WaitsAt(Place::Start, held.clone()),
         _ => Answers,
     });
-    let client =
-        protocol.client_with(&[member.endpoint()], |config| config.request_timeout_ms(60_000).quorum_reads(false));
-    client.get("/k").expect("an answer");
-    let writes: Vec<_> = (0..200).map(|_| client.create_async("/k", "v")).collect();
+    let client = protocol
+        .client_with(&[member.endpoint()], |config| config.request_timeout(PATIENT).set("quorum_reads", "false"));
+    client.keys().get("/k").wait().expect("an answer");
+    let writes: Vec<_> = (0..200).map(|_| client.keys().create("/k", "v").start()).collect();
     wait_until("the writes have their places", || member.writes() >= 56);
-    client.get_async("/k").finish().expect("an answer before that to any write");
+    client.keys().get("/k").start().wait().expect("an answer before that to any write");
     gate.open();
-    writes.iter().for_each(|write| drop(write.finish().expect("its turn")));
+    for write in writes {
+        write.wait().expect("its turn");
+    }
     assert_eq!(member.writes(), 200);
 }
 
@@ -337,9 +335,9 @@ mod slow {
     fn a_body_in_tiny_chunks_takes_time_in_proportion() {
         let cost = |bytes: usize| {
             let server = ScriptedServer::always(in_chunks_of(1, &body_of(bytes)));
-            let client = Config::over_v2(&[server.endpoint()]).request_timeout_ms(60_000).build();
+            let client = Client::new(config_over_v2(&[server.endpoint()]).request_timeout(PATIENT)).expect("a client");
             let before = processor_time();
-            assert_eq!(client.get("/k").expect("an answer").value().len() + 47, bytes);
+            assert_eq!(client.keys().get("/k").wait().expect("an answer").value_text().len() + 47, bytes);
             processor_time() - before
         };
         let (small, large) = (cost(10_000), cost(80_000));
@@ -351,14 +349,14 @@ mod slow {
     fn many_watches_that_catch_up_together_take_turns() {
         let gate = Gate::new();
         let server = store(gate.clone());
-        let client = Client::over_v2(&server.endpoint());
-        let watch = Watch { after_index: 1, ..Watch::default() };
+        let client = client_over_v2(&server.endpoint());
+        let watch = WatchOptions::new().after_index(1);
         thread::scope(|scope| {
             let follow = || {
-                let watcher = client.watch("/k", &watch).expect("a watcher");
+                let mut watcher = client.keys().watch_with("/k", &watch).expect("a watcher");
                 for index in 2..=LAST_INDEX {
-                    let event = watcher.next_within(60_000).expect("an event");
-                    assert_eq!(event.node.expect("a node").modified_index, index);
+                    let event = watcher.next().timeout(ms(60_000)).wait().expect("an event");
+                    assert_eq!(event.node().expect("a node").modified_index(), index);
                 }
             };
             let watches: Vec<_> = (0..WATCHES).map(|_| scope.spawn(follow)).collect();
@@ -388,12 +386,12 @@ mod slow {
     fn a_deep_or_wide_answer_overflows_no_stack() {
         let get = |node: String| {
             let server = ScriptedServer::always(Reply::etcd(200, 1, &format!(r#"{{"action":"get","node":{node}}}"#)));
-            Client::over_v2(&server.endpoint()).get("/k").map(|response| response.node.expect("a node"))
+            client_over_v2(&server.endpoint()).keys().get("/k").wait()
         };
         let wide = format!(r#"{{"dir":true,"nodes":[{}]}}"#, vec!["{}"; 50_000].join(","));
-        assert_eq!(get(wide).expect("a wide answer").children.len(), 50_000);
+        assert_eq!(get(wide).expect("a wide answer").node().expect("a node").children().len(), 50_000);
         let deep = |depth: usize| format!("{}{{}}{}", r#"{"dir":true,"nodes":["#.repeat(depth), "]}".repeat(depth));
         let refused = get(deep(100_000)).expect_err("deeper than any key");
-        assert_eq!(refused.status, ETCD_ERR_INVALID_RESPONSE);
+        assert_eq!(refused.kind(), ErrorKind::InvalidResponse);
     }
 }

@@ -1,38 +1,36 @@
 //! An endpoint that keeps a call waiting: another one is asked as well, the first response counts, and the slow one is
 //! not waited for by later calls.
 
-use std::ffi::{c_char, c_void};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_client::capi::client::log::{ETCD_LOG_WARN, etcd_config_set_log};
-use etcd_client::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, Failure, Get, Response, Set};
+use etcd_client::keys::{Response, SetOptions};
+use etcd_client::{Client, Config, Context, Error, ErrorKind, LogLevel, Outcome};
+use etcd_test_clients::{ValueText, kinds, ms};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Gate, HangingListener, Place, refused_endpoint, wait_until};
 
 use crate::member::Does::*;
 use crate::member::Protocol::V2;
 use crate::member::{Asked, LARGE, Member, Protocol};
-use crate::operations::with_context;
+use crate::operations::OPERATIONS;
 
-fn get(client: &Client, ms: i64) -> Result<Response, Failure> {
-    client.get_with(Some(&Context::with_timeout_ms(ms)), "/k", &Get::default())
+fn get(client: &Client, timeout_ms: u64) -> Result<Response, Error> {
+    client.keys().get("/k").timeout(ms(timeout_ms)).wait()
 }
 
-fn set(client: &Client, ms: i64, resend: Option<bool>) -> Result<Response, Failure> {
-    client.set_with(Some(&Context::with_timeout_ms(ms)), "/k", "v", &Set { resend, ..Set::default() })
+fn set(client: &Client, timeout_ms: u64, resend: Option<bool>) -> Result<Response, Error> {
+    let options = match resend {
+        Some(on) => SetOptions::new().resend(on),
+        None => SetOptions::new(),
+    };
+    client.keys().set_with("/k", "v", &options).timeout(ms(timeout_ms)).wait()
 }
 
 /// Warnings take so long.
 fn logging_slowly(config: Config, pause: Duration) -> Config {
-    unsafe extern "C" fn write(pause: *mut c_void, _: i32, _: *const c_char) {
-        thread::sleep(Duration::from_millis(pause.addr() as u64));
-    }
-    let pause = std::ptr::without_provenance_mut(pause.as_millis() as usize);
-    // SAFETY: the configuration is alive, and the user data are a number.
-    config.change(|config| unsafe { etcd_config_set_log(config, ETCD_LOG_WARN, Some(write), pause, None) })
+    config.log(LogLevel::Warn, move |_, _| thread::sleep(pause))
 }
 
 /// The followers of a leader that has died lose the requests that they get before the election.
@@ -41,18 +39,18 @@ fn what_may_be_resent_gets_one_more_try_after_header_timeouts(protocol: Protocol
     let leader = refused_endpoint();
     let client_of = |members: &[Member; 2]| {
         let endpoints = [leader.endpoint(), members[0].endpoint(), members[1].endpoint()];
-        protocol.client_with(&endpoints, |config| config.header_timeout_ms(500).resend_sets(true))
+        protocol.client_with(&endpoints, |config| config.set("header_timeout", "500ms").set("resend_sets", "true"))
     };
     let followers = [(); 2].map(|()| protocol.member_in_turn([IsSilent, Answers]));
-    assert!(set(&client_of(&followers), 20_000, None).expect("the election is over").was_resent);
+    assert!(set(&client_of(&followers), 20_000, None).expect("the election is over").was_resent());
 
     let followers = [(); 2].map(|()| protocol.member_in_turn([IsSilent, Answers]));
-    let failure = client_of(&followers).create("/k", "v").expect_err("it must not be resent");
-    assert_eq!((failure.outcome, followers.each_ref().map(Member::writes)), (ETCD_MAYBE_APPLIED, [1, 0]));
+    let failure = client_of(&followers).keys().create("/k", "v").wait().expect_err("it must not be resent");
+    assert_eq!((failure.outcome(), followers.each_ref().map(Member::writes)), (Outcome::MaybeApplied, [1, 0]));
 
     let without_quorum = [(); 2].map(|()| protocol.member_in_turn([IsSilent]));
     let failure = set(&client_of(&without_quorum), 20_000, None).expect_err("an outage");
-    assert_eq!((failure.status, without_quorum.each_ref().map(Member::writes)), (ETCD_ERR_CLUSTER, [2, 2]));
+    assert_eq!((failure.kind(), without_quorum.each_ref().map(Member::writes)), (ErrorKind::Cluster, [2, 2]));
 }
 
 #[test]
@@ -64,7 +62,7 @@ fn the_answer_of_an_endpoint_that_was_overtaken_still_counts() {
         let call = scope.spawn(|| get(&client, 3000));
         other.wait_for_calls(1);
         gate.open();
-        assert_eq!(call.join().expect("it returns").expect("the slow answer").value(), "/k");
+        assert_eq!(call.join().expect("it returns").expect("the slow answer").value_text(), "/k");
     });
     other.wait_for_abandoned(1);
     get(&client, 3000).expect("the endpoint that answered is pinned");
@@ -77,7 +75,7 @@ fn a_request_that_the_only_endpoint_has_lost_is_sent_again(protocol: Protocol) {
     let member = protocol.member_in_turn([IsSilent, Answers]);
     let started = Instant::now();
     let answer = get(&protocol.client_of([&member]), 1000).expect("the second answer");
-    assert!(!answer.was_resent, "a read leaves nothing behind");
+    assert!(!answer.was_resent(), "a read leaves nothing behind");
     assert!(started.elapsed() >= Duration::from_millis(450), "half of the deadline");
     assert_eq!(member.calls(), 2);
 }
@@ -86,7 +84,7 @@ fn a_request_that_the_only_endpoint_has_lost_is_sent_again(protocol: Protocol) {
 fn a_large_answer_that_is_on_its_way_is_not_asked_for_again() {
     let (sending, other) = (V2.member(Drips(100 << 10, Duration::from_millis(60))), V2.member(Answers));
     let answer = get(&V2.client_of([&sending, &other]), 3000).expect("the large answer");
-    assert_eq!((answer.value().len(), other.calls()), (LARGE, 0));
+    assert_eq!((answer.value_text().len(), other.calls()), (LARGE, 0));
 }
 
 #[on_both_protocols]
@@ -104,14 +102,14 @@ fn what_came_for_earlier_calls_does_not_count(protocol: Protocol) {
 fn an_answer_that_trickles_is_overtaken(protocol: Protocol) {
     let trickling = protocol.member(Drips(100, Duration::from_millis(10)));
     let other = protocol.member(Answers);
-    assert_eq!(get(&protocol.client_of([&trickling, &other]), 1500).expect("the other's answer").value(), "/k");
+    assert_eq!(get(&protocol.client_of([&trickling, &other]), 1500).expect("the other's answer").value_text(), "/k");
 }
 
 #[on_both_protocols]
 fn a_short_deadline_is_not_cut_into_pieces_that_are_too_short_for_anybody(protocol: Protocol) {
     let silent = protocol.member(IsSilent);
     let failure = get(&protocol.client_of([&silent]), 400).expect_err("silent");
-    assert_eq!((failure.status, failure.list.len()), (ETCD_ERR_DEADLINE_EXCEEDED, 1));
+    assert_eq!((failure.kind(), failure.list().len()), (ErrorKind::DeadlineExceeded, 1));
     assert_eq!(silent.calls(), 1);
 }
 
@@ -121,7 +119,7 @@ fn nobody_is_asked_any_more_when_the_deadline_has_passed_unnoticed() {
     let silent = [V2.member(IsSilent), V2.member(IsSilent), V2.member(IsSilent)];
     let endpoints = silent.each_ref().map(Member::endpoint);
     let client = V2.client_with(&endpoints, |config| logging_slowly(config, Duration::from_millis(900)));
-    assert_eq!(get(&client, 900).expect_err("all are silent").status, ETCD_ERR_DEADLINE_EXCEEDED);
+    assert_eq!(get(&client, 900).expect_err("all are silent").kind(), ErrorKind::DeadlineExceeded);
     assert_eq!(silent.each_ref().map(Member::calls), [1, 0, 0]);
 }
 
@@ -130,7 +128,7 @@ fn nobody_is_asked_when_the_deadline_has_passed_while_another_one_failed(protoco
     let (refused, good) = (refused_endpoint(), protocol.member(Answers));
     let endpoints = [refused.endpoint(), good.endpoint()];
     let client = protocol.client_with(&endpoints, |config| logging_slowly(config, Duration::from_millis(500)));
-    assert_eq!(get(&client, 400).expect_err("late").status, ETCD_ERR_DEADLINE_EXCEEDED);
+    assert_eq!(get(&client, 400).expect_err("late").kind(), ErrorKind::DeadlineExceeded);
     assert_eq!(good.calls(), 0);
 }
 
@@ -166,7 +164,7 @@ fn a_server_is_not_judged_by_a_time_in_which_its_caller_stood_still() {
                 // SAFETY: it has no conditions.
                 tell.send(unsafe { libc::pthread_self() }).expect("somebody listens");
                 // The server's share of the deadline passes while the caller stands still.
-                client.create_with(Some(&Context::with_timeout_ms(2400)), "/k", "v")
+                client.keys().create("/k", "v").timeout(ms(2400)).wait()
             });
             let caller = caller.recv().expect("a thread");
             alive.wait_for_calls(1);
@@ -186,17 +184,17 @@ fn a_server_is_not_judged_by_a_time_in_which_its_caller_stood_still() {
 fn whoever_was_overtaken_is_listed_once_by_its_endpoint() {
     let silent = [V2.member(IsSilent), V2.member(IsSilent)];
     let failure = get(&V2.client_of(silent.each_ref()), 1200).expect_err("both are silent");
-    assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_DEADLINE_EXCEEDED, vec![ETCD_ERR_TIMEOUT; 2]));
-    let listed: Vec<_> = failure.list.iter().filter_map(|entry| entry.endpoint.clone()).collect();
+    assert_eq!((failure.kind(), kinds(&failure)), (ErrorKind::DeadlineExceeded, vec![ErrorKind::Timeout; 2]));
+    let listed: Vec<_> = failure.list().filter_map(|entry| entry.endpoint().map(str::to_owned)).collect();
     assert_eq!(listed, silent.each_ref().map(Member::endpoint));
 }
 
 #[on_both_protocols]
 fn a_set_that_went_to_two_endpoints_says_so(protocol: Protocol) {
     let (slow, good) = (protocol.member(IsSilent), protocol.member(Answers));
-    let client = protocol.client_with(&[slow.endpoint(), good.endpoint()], |config| config.resend_sets(true));
-    assert!(set(&client, 1500, None).expect("the second answers").was_resent);
-    assert!(!set(&client, 1500, None).expect("only the second is asked").was_resent);
+    let client = protocol.client_with(&[slow.endpoint(), good.endpoint()], |config| config.set("resend_sets", "true"));
+    assert!(set(&client, 1500, None).expect("the second answers").was_resent());
+    assert!(!set(&client, 1500, None).expect("only the second is asked").was_resent());
 }
 
 // Over v3 it is guarded instead: see `tests/real_etcd/at_most_once.rs`.
@@ -204,9 +202,11 @@ fn a_set_that_went_to_two_endpoints_says_so(protocol: Protocol) {
 fn a_set_that_must_not_be_sent_again_is_not_and_says_that_it_may_have_happened() {
     for (resends_sets, resend) in [(false, None), (true, Some(false))] {
         let (slow, good) = (V2.member(IsSilent), V2.member(Answers));
-        let client = V2.client_with(&[slow.endpoint(), good.endpoint()], |config| config.resend_sets(resends_sets));
+        let client = V2.client_with(&[slow.endpoint(), good.endpoint()], |config| {
+            config.set("resend_sets", resends_sets.to_string())
+        });
         let failure = set(&client, 4000, resend).expect_err("the first is silent");
-        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_TIMEOUT, ETCD_MAYBE_APPLIED));
+        assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::Timeout, Outcome::MaybeApplied));
         assert_eq!((slow.writes(), good.writes()), (1, 0));
         set(&client, 4000, resend).expect("the second is pinned");
     }
@@ -216,19 +216,19 @@ fn a_set_that_must_not_be_sent_again_is_not_and_says_that_it_may_have_happened()
 fn one_set_can_be_sent_again_where_the_others_must_not(protocol: Protocol) {
     let (slow, good) = (protocol.member(IsSilent), protocol.member(Answers));
     let client = protocol.client_of([&slow, &good]);
-    assert!(set(&client, 1500, Some(true)).expect("the second answers").was_resent);
+    assert!(set(&client, 1500, Some(true)).expect("the second answers").was_resent());
 }
 
 // A host that swallows packets: nothing was sent, so every operation goes on.
 #[test]
 fn what_must_not_be_sent_twice_goes_elsewhere_while_it_has_not_been_sent() {
     thread::scope(|scope| {
-        for operation in with_context().filter(|operation| !operation.may_resend()) {
+        for operation in OPERATIONS.iter().filter(|operation| !operation.may_resend()) {
             scope.spawn(move || {
                 let (hanging, good) = (HangingListener::new(), V2.member(Answers));
                 let client = V2.client(&[hanging.endpoint(), good.endpoint()]);
-                let response = operation.run_with(&client, &Context::with_timeout_ms(2000)).expect(operation.name);
-                assert!(!response.was_resent, "{}", operation.name);
+                let response = operation.run_with(&client, &Context::with_timeout(ms(2000))).expect(operation.name);
+                assert!(!response.was_resent(), "{}", operation.name);
                 assert_eq!(good.calls(), 1, "{}", operation.name);
             });
         }
@@ -282,7 +282,7 @@ fn a_call_passes_over_endpoints_that_are_known_to_be_bad(protocol: Protocol) {
 fn when_all_are_bad_every_one_is_still_tried(protocol: Protocol) {
     let members = [0, 1, 2].map(|_| protocol.member_in_turn([HasNoLeader, Answers]));
     let client = protocol.client_of(members.each_ref());
-    assert_eq!(get(&client, 5000).expect_err("no leader").list.len(), 3);
+    assert_eq!(get(&client, 5000).expect_err("no leader").list().len(), 3);
     get(&client, 5000).expect("they have recovered, and a call finds out before a look does");
 }
 
@@ -296,9 +296,13 @@ fn without_end() -> Context {
 fn a_write_that_must_not_be_sent_twice_waits_for_the_last_endpoint_until_the_deadline() {
     let (refused, frozen) = (refused_endpoint(), V2.member(IsSilent));
     let client = V2.client(&[refused.endpoint(), frozen.endpoint()]);
-    let failure = client.members_add(Some(&Context::with_timeout_ms(800)), "http://a:1").expect_err("frozen");
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_MAYBE_APPLIED), "{failure:?}");
-    assert_eq!(failure.statuses(), [ETCD_ERR_CONNECT, ETCD_ERR_TIMEOUT], "{failure:?}");
+    let failure = client.members().add(["http://a:1"]).timeout(ms(800)).wait().expect_err("frozen");
+    assert_eq!(
+        (failure.kind(), failure.outcome()),
+        (ErrorKind::DeadlineExceeded, Outcome::MaybeApplied),
+        "{failure:?}"
+    );
+    assert_eq!(kinds(&failure), [ErrorKind::Connect, ErrorKind::Timeout], "{failure:?}");
     assert_eq!(frozen.checks(), 0, "nobody asks whether it is alive");
 }
 
@@ -307,11 +311,11 @@ fn a_write_that_must_not_be_sent_twice_waits_for_the_last_endpoint_until_the_dea
 fn a_write_that_must_not_be_sent_twice_is_given_up_at_the_end_of_the_share_of_a_dead_endpoint() {
     let (frozen, other) = (V2.member(IsSilent), V2.member(Answers));
     let client = V2.client_of([&frozen, &other]);
-    let create = || client.create_with(Some(&Context::with_timeout_ms(2000)), "/k", "v");
+    let create = || client.keys().create("/k", "v").timeout(ms(2000)).wait();
     let started = Instant::now();
     let failure = create().expect_err("frozen");
     let took = started.elapsed();
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_TIMEOUT, ETCD_MAYBE_APPLIED), "{failure:?}");
+    assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::Timeout, Outcome::MaybeApplied), "{failure:?}");
     assert!(took >= Duration::from_millis(950) && took < Duration::from_millis(1700), "half of it: {took:?}");
     assert_eq!(other.calls(), 0);
     let started = Instant::now();
@@ -329,10 +333,10 @@ fn calls_that_are_cancelled_again_and_again_leave_a_silent_endpoint() {
         let context = Context::new();
         thread::scope(|scope| {
             scope.spawn(|| {
-                context.wait(100);
+                context.wait_timeout(ms(100)).expect("a wait");
                 context.cancel();
             });
-            client.get_with(Some(&context), "/k", &Get::default()).is_ok()
+            client.keys().get("/k").context(&context).wait().is_ok()
         })
     });
     assert!(started.elapsed() >= Duration::from_secs(1), "a few cancellations say nothing about an endpoint");
@@ -342,7 +346,7 @@ fn calls_that_are_cancelled_again_and_again_leave_a_silent_endpoint() {
 fn a_probe_with_little_time_does_not_end_a_write_before_its_deadline(protocol: Protocol) {
     let members = [(); 3].map(|()| protocol.member(IsSilent));
     let failure = set(&protocol.client_of(members.each_ref()), 150, Some(false)).expect_err("no answer");
-    assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{failure:?}");
+    assert_eq!(failure.kind(), ErrorKind::DeadlineExceeded, "{failure:?}");
 }
 
 mod slow {
@@ -358,18 +362,18 @@ mod slow {
             _ => WaitsAt(Place::Start, patient.clone()),
         });
         let (frozen, other) = (V2.member(IsSilent), V2.member(Answers));
-        let write = |member| V2.client_of([member, &other]).create_with(Some(&without_end()), "/k", "v");
+        let write = |member| V2.client_of([member, &other]).keys().create("/k", "v").context(&without_end()).wait();
         thread::scope(|scope| {
             let waiting = scope.spawn(|| write(&slow));
             let read = scope.spawn(|| {
                 let alone = V2.client_of([&frozen]);
-                alone.get_with(Some(&without_end()), "/k", &Get::default()).expect_err("frozen")
+                alone.keys().get("/k").context(&without_end()).wait().expect_err("frozen")
             });
             let written = write(&frozen).expect_err("frozen");
-            assert_eq!((written.status, written.outcome), (ETCD_ERR_TIMEOUT, ETCD_MAYBE_APPLIED), "{written:?}");
-            assert!(written.message.contains("given up"), "{written:?}");
+            assert_eq!((written.kind(), written.outcome()), (ErrorKind::Timeout, Outcome::MaybeApplied), "{written:?}");
+            assert!(written.to_string().contains("given up"), "{written:?}");
             let read = read.join().expect("it returns");
-            assert_eq!((read.status, read.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_TIMEOUT]), "{read:?}");
+            assert_eq!((read.kind(), kinds(&read)), (ErrorKind::Cluster, vec![ErrorKind::Timeout]), "{read:?}");
             assert!(!waiting.is_finished());
             gate.open();
             waiting.join().expect("it returns").expect("the slow answer counts");

@@ -2,33 +2,32 @@
 
 use std::process::Command;
 
-use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V2;
-use etcd_test_harness::capi::client::config::etcd_config_set_proxy;
-use etcd_test_harness::capi::client::log::ETCD_LOG_DEBUG;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config};
+use etcd_client::{Client, Config, ErrorKind, LogLevel, Outcome};
+use etcd_test_clients::{
+    Journal, ValueText, config_over_v2, config_with_proxy_from_environment, kinds, starting_at_first,
+};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Reply, ScriptedServer, refused_endpoint};
 
-use crate::log::Journal;
 use crate::member::Does::Answers;
 use crate::member::Protocol;
+use crate::secrets::texts;
 use crate::wire::accepted;
 
 /// A name that never resolves (RFC 6761).
 const ETCD: &str = "http://etcd.invalid:2379";
 
 fn through(proxy: &ScriptedServer) -> Config {
-    Config::over_v2(&[ETCD.into()]).proxy(Some(&proxy.endpoint()))
+    config_over_v2(&[ETCD.into()]).set("proxy", proxy.endpoint())
 }
 
 #[test]
 fn a_proxy_is_told_the_whole_url_and_the_host_of_the_endpoint() {
     let proxy = ScriptedServer::always(accepted());
-    let client = through(&proxy).build();
-    client.get("/foo").expect("answered");
-    client.create("/foo", "a b").expect("answered");
-    client.delete("/foo").expect("answered");
+    let client = Client::new(through(&proxy)).expect("a client");
+    client.keys().get("/foo").wait().expect("answered");
+    client.keys().create("/foo", "a b").wait().expect("answered");
+    client.keys().delete("/foo").wait().expect("answered");
     let targets: Vec<_> =
         proxy.requests().iter().map(|request| format!("{} {}", request.method, request.target)).collect();
     let expected = [
@@ -49,8 +48,9 @@ fn a_proxy_is_told_the_whole_url_and_the_host_of_the_endpoint() {
 fn a_proxy_gets_the_credentials_of_its_url_and_the_endpoint_gets_its_own() {
     let proxy = ScriptedServer::always(accepted());
     let url = format!("http://pr%40xy:s%3Acret@{}", proxy.address());
-    let client = Config::over_v2(&[ETCD.into()]).proxy(Some(&url)).credentials("user", "pass").build();
-    client.get("/foo").expect("answered");
+    let config = config_over_v2(&[ETCD.into()]).set("proxy", url).credentials("user", "pass");
+    let client = Client::new(config).expect("a client");
+    client.keys().get("/foo").wait().expect("answered");
     let request = proxy.requests().remove(0);
     assert_eq!(request.header("proxy-authorization"), Some("Basic cHJAeHk6czpjcmV0"));
     assert_eq!(request.header("authorization"), Some("Basic dXNlcjpwYXNz"));
@@ -60,7 +60,8 @@ fn a_proxy_gets_the_credentials_of_its_url_and_the_endpoint_gets_its_own() {
 fn a_proxys_credentials_go_to_no_endpoint() {
     let (proxy, direct) = (ScriptedServer::always(accepted()), ScriptedServer::always(accepted()));
     let url = format!("http://proxy:secret@{}", proxy.address());
-    Config::over_v2(&[direct.endpoint()]).proxy(Some(&url)).build().get("/foo").expect("answered");
+    let client = Client::new(config_over_v2(&[direct.endpoint()]).set("proxy", url)).expect("a client");
+    client.keys().get("/foo").wait().expect("answered");
     assert_eq!(direct.requests()[0].header("proxy-authorization"), None);
 }
 
@@ -69,8 +70,9 @@ fn loopback_is_never_asked_through_a_proxy(protocol: Protocol) {
     let (proxy, direct) = (ScriptedServer::always(accepted()), protocol.member(Answers));
     for host in ["127.0.0.1", "localhost", "LOCALHOST"] {
         let endpoint = direct.endpoint().replace("127.0.0.1", host);
-        let client = protocol.config(std::slice::from_ref(&endpoint)).proxy(Some(&proxy.endpoint())).build();
-        assert_eq!(client.get("/foo").expect(&endpoint).value(), "/foo");
+        let config = protocol.config(std::slice::from_ref(&endpoint)).set("proxy", proxy.endpoint());
+        let client = Client::new(config).expect("a client");
+        assert_eq!(client.keys().get("/foo").wait().expect(&endpoint).value_text(), "/foo");
     }
     assert_eq!((direct.calls(), proxy.connections()), (3, 0));
 }
@@ -83,7 +85,8 @@ fn redirects_go_through_the_proxy_or_not_as_their_host_says() {
         let next = if request.target.starts_with(ETCD) { "http://other.invalid/next?x=1" } else { location.as_str() };
         Reply::new(307).header("Location", next)
     });
-    through(&proxy).build().set("/foo", "bar").expect("followed");
+    let client = Client::new(through(&proxy)).expect("a client");
+    client.keys().set("/foo", "bar").wait().expect("followed");
     let (asked, reached) = (proxy.requests(), direct.requests());
     assert_eq!(
         (asked[1].target.as_str(), asked[1].header("host")),
@@ -94,22 +97,24 @@ fn redirects_go_through_the_proxy_or_not_as_their_host_says() {
 
 #[on_both_protocols]
 fn without_a_proxy_the_name_itself_is_looked_up(protocol: Protocol) {
-    let failure = protocol.config(&[ETCD.into()]).proxy(None).build().create("/foo", "bar").expect_err("no such name");
-    assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_DNS]));
-    assert_eq!(failure.outcome, ETCD_NOT_APPLIED);
+    let client = Client::new(protocol.config(&[ETCD.into()]).set("proxy", "")).expect("a client");
+    let failure = client.keys().create("/foo", "bar").wait().expect_err("no such name");
+    assert_eq!((failure.kind(), kinds(&failure)), (ErrorKind::Cluster, vec![ErrorKind::Dns]));
+    assert_eq!(failure.outcome(), Outcome::NotApplied);
 }
 
 #[on_both_protocols]
 fn a_proxy_that_refuses_connections_is_named_without_its_credentials(protocol: Protocol) {
     let refused = refused_endpoint();
     let journal = Journal::new();
-    let config = journal.on(protocol.config(&[ETCD.into()]), ETCD_LOG_DEBUG);
-    let client = config.proxy(Some(&format!("http://proxy:hush@{}", refused.address()))).build();
-    let failure = client.create("/foo", "bar").expect_err("refused");
-    assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_CONNECT]));
-    assert_eq!(failure.outcome, ETCD_NOT_APPLIED);
-    assert!(failure.message.contains(&refused.endpoint()), "{}", failure.message);
-    let shown = format!("{failure:?} {:?}", journal.lines());
+    let config = journal.on(protocol.config(&[ETCD.into()]), LogLevel::Debug);
+    let config = config.set("proxy", format!("http://proxy:hush@{}", refused.address()));
+    let client = Client::new(config).expect("a client");
+    let failure = client.keys().create("/foo", "bar").wait().expect_err("refused");
+    assert_eq!((failure.kind(), kinds(&failure)), (ErrorKind::Cluster, vec![ErrorKind::Connect]));
+    assert_eq!(failure.outcome(), Outcome::NotApplied);
+    assert!(failure.to_string().contains(&refused.endpoint()), "{failure}");
+    let shown = format!("{:?} {:?}", texts(&failure), journal.lines());
     for secret in ["hush", "cHJveHk6aHVzaA"] {
         assert!(!shown.contains(secret), "{shown}");
     }
@@ -122,23 +127,23 @@ fn a_proxy_that_fails_is_a_failing_endpoint() {
         _ => accepted(),
     });
     let other = "http://other.invalid:2379";
-    let config = || Config::over_v2(&[ETCD.into(), other.into()]).proxy(Some(&proxy.endpoint()));
-    let client = Client::starting_at_first(config, ETCD);
-    client.get("/foo").expect("the other endpoint answers");
-    let failure = through(&proxy).build().create("/foo", "bar").expect_err("502");
-    assert_eq!((failure.status, failure.http_status, failure.outcome), (ETCD_ERR_HTTP_STATUS, 502, ETCD_MAYBE_APPLIED));
-    assert_eq!(failure.endpoint.as_deref(), Some(ETCD));
+    let config = config_over_v2(&[ETCD.into(), other.into()]).set("proxy", proxy.endpoint());
+    let client = starting_at_first(&config, ETCD);
+    client.keys().get("/foo").wait().expect("the other endpoint answers");
+    let client = Client::new(through(&proxy)).expect("a client");
+    let failure = client.keys().create("/foo", "bar").wait().expect_err("502");
+    assert_eq!(
+        (failure.kind(), failure.http_status(), failure.outcome()),
+        (ErrorKind::HttpStatus, Some(502), Outcome::MaybeApplied)
+    );
+    assert_eq!(failure.endpoint(), Some(ETCD));
 }
 
 #[test]
 fn only_urls_of_http_proxies_are_taken() {
-    for url in [c"https://proxy:1", c"socks5://proxy:1", c"proxy:1", c"", c"http://"] {
-        let refuse = |config| {
-            // SAFETY: the configuration is alive, the string lives for the call.
-            assert_eq!(unsafe { etcd_config_set_proxy(config, url.as_ptr()) }, ETCD_ERR_INVALID_ARGUMENT, "{url:?}");
-            0
-        };
-        drop(Config::over_v2(&[]).change(refuse));
+    for url in ["https://proxy:1", "socks5://proxy:1", "proxy:1", "http://"] {
+        let failure = config_over_v2(&[]).set("proxy", url).check().expect_err(url);
+        assert_eq!(failure.kind(), ErrorKind::InvalidArgument, "{url}");
     }
 }
 
@@ -159,14 +164,16 @@ const EXPECTATION: &str = "SCRIPTED_PROXY_EXPECTATION";
 #[test]
 #[ignore = "run by the next test, in a process of its own"]
 fn in_this_environment() {
-    let config = Config::with_proxy_from_environment(&[ETCD.into()]).protocol(ETCD_PROTOCOL_V2);
+    let config = config_with_proxy_from_environment(&[ETCD.into()]).protocol(etcd_client::Protocol::V2);
     let result = match std::env::var(EXPECTATION).as_deref() {
-        Ok("proxied") => return drop(config.build().get("/foo").expect("through the proxy")),
-        Ok("direct") => config.build().get("/foo"),
-        Ok("switched off") => config.proxy(None).build().get("/foo"),
+        Ok("proxied") => {
+            return drop(Client::new(config).expect("a client").keys().get("/foo").wait().expect("through the proxy"));
+        }
+        Ok("direct") => Client::new(config).expect("a client").keys().get("/foo").wait(),
+        Ok("switched off") => Client::new(config.set("proxy", "")).expect("a client").keys().get("/foo").wait(),
         _ => return,
     };
-    assert_eq!(result.expect_err("no such name").statuses(), [ETCD_ERR_DNS]);
+    assert_eq!(kinds(&result.expect_err("no such name")), [ErrorKind::Dns]);
 }
 
 #[test]

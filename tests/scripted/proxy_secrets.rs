@@ -3,14 +3,14 @@
 use std::fmt::Debug;
 use std::process::Command;
 
-use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Config, Context, Failure, KvWatch};
+use etcd_client::{Client, Config, Error, ErrorKind, Outcome, Protocol};
+use etcd_test_clients::{config_with_proxy_from_environment, kinds, ms};
 use etcd_test_support::{Authority, ConnectProxy, Reply, ScriptedServer};
 
 use crate::member::Does::Answers;
 use crate::member::Protocol::V3;
 use crate::member::v3::answering;
+use crate::secrets::texts;
 use crate::wire::accepted;
 
 /// A name that never resolves (RFC 6761), so only the proxy leads there.
@@ -35,66 +35,73 @@ fn run_child(case: &str, variable: &str, proxy: &str, argument: &str) {
 fn child() {
     let argument = std::env::var(ARGUMENT).unwrap_or_default();
     match std::env::var(CASE).as_deref() {
-        Ok("v2") => send_secrets(ETCD_PROTOCOL_V2),
-        Ok("auto") => send_secrets(ETCD_PROTOCOL_AUTO),
+        Ok("v2") => send_secrets(Protocol::V2),
+        Ok("auto") => send_secrets(Protocol::Auto),
         Ok("v3") => {
-            send_secrets(ETCD_PROTOCOL_V3);
+            send_secrets(Protocol::V3);
             send_token();
         }
         Ok("redirect") => {
-            assert_refused(config(&argument, ETCD_PROTOCOL_V2).build().auth().user_change_password("ann", SECRET))
+            let client = Client::new(config(&argument, Protocol::V2)).expect("a client");
+            assert_refused(client.users().change_password("ann", SECRET).wait());
         }
-        Ok("named") => get_with_password(config(ETCD, ETCD_PROTOCOL_V3).proxy(Some(&argument))),
-        Ok("tls") => get_with_password(config("https://etcd.invalid:2379", ETCD_PROTOCOL_V3).ca_pem(&argument)),
+        Ok("named") => get_with_password(config(ETCD, Protocol::V3).set("proxy", &argument)),
+        Ok("tls") => get_with_password(config("https://etcd.invalid:2379", Protocol::V3).set("ca_pem", &argument)),
         _ => {}
     }
 }
 
-fn config(endpoint: &str, protocol: i32) -> Config {
-    Config::with_proxy_from_environment(&[]).endpoints(&[endpoint.to_owned()]).protocol(protocol)
+fn config(endpoint: &str, protocol: Protocol) -> Config {
+    config_with_proxy_from_environment(&[]).endpoints([endpoint]).protocol(protocol)
 }
 
 #[track_caller]
-fn assert_refused(result: Result<impl Debug, Failure>) {
+fn assert_refused(result: Result<impl Debug, Error>) {
     let failure = result.expect_err("refused");
-    assert_eq!((failure.statuses(), failure.outcome), (vec![ETCD_ERR_UNSUPPORTED], ETCD_NOT_APPLIED), "{failure:?}");
-    assert!(failure.message.contains("NO_PROXY") && failure.message.contains("setting proxy"), "{failure:?}");
-    assert!(!format!("{failure:?}").contains(SECRET), "{failure:?}");
+    assert_eq!(
+        (kinds(&failure), failure.outcome()),
+        (vec![ErrorKind::Unsupported], Outcome::NotApplied),
+        "{failure:?}"
+    );
+    assert!(failure.to_string().contains("NO_PROXY") && failure.to_string().contains("setting proxy"), "{failure:?}");
+    assert!(!texts(&failure).join("\n").contains(SECRET), "{failure:?}");
 }
 
-fn send_secrets(protocol: i32) {
+fn send_secrets(protocol: Protocol) {
     for config in [
         config(ETCD, protocol).credentials("ann", SECRET),
         config(&ETCD.replace("//", &format!("//ann:{SECRET}@")), protocol),
         config(ETCD, protocol).set("headers.authorization", SECRET),
         config(ETCD, protocol).set("headers.x-api-key", SECRET),
     ] {
-        assert_refused(config.build().create("/foo", "bar"));
+        let client = Client::new(config).expect("a client");
+        assert_refused(client.keys().create("/foo", "bar").wait());
     }
 
-    let client = config(ETCD, protocol).set("headers.host", "etcd.test").build();
-    client.get("/foo").expect("no secret");
-    assert_refused(client.auth().user_change_password("ann", SECRET));
+    let client = Client::new(config(ETCD, protocol).set("headers.host", "etcd.test")).expect("a client");
+    client.keys().get("/foo").wait().expect("no secret");
+    assert_refused(client.users().change_password("ann", SECRET).wait());
     client.set_header("authorization", SECRET).expect("a header");
-    assert_refused(client.get("/foo"));
+    assert_refused(client.keys().get("/foo").wait());
     client.set_header("authorization", "").expect("no header");
-    client.get("/foo").expect("no secret");
+    client.keys().get("/foo").wait().expect("no secret");
     client.set_credentials("ann", SECRET).expect("a login");
-    assert_refused(client.get("/foo"));
+    assert_refused(client.keys().get("/foo").wait());
 }
 
 fn send_token() {
-    let client = config(ETCD, ETCD_PROTOCOL_V3).build();
-    assert_refused(client.auth().user_add("ann", SECRET));
+    let client = Client::new(config(ETCD, Protocol::V3)).expect("a client");
+    assert_refused(client.users().add("ann", SECRET).wait());
     client.set_token(SECRET).expect("a token");
-    assert_refused(client.kv().get("foo"));
-    let watcher = client.kv().watch("foo", &KvWatch::default()).expect("a watcher");
-    let failure = watcher.ready_with(Some(&Context::with_timeout_ms(5000))).expect_err("refused");
-    assert!(failure.message.contains("NO_PROXY"), "{failure:?}");
+    assert_refused(client.kv().get("foo").wait());
+    let watcher = client.kv().watch("foo").expect("a watcher");
+    let failure = watcher.ready().timeout(ms(5000)).wait().expect_err("refused");
+    assert!(failure.to_string().contains("NO_PROXY"), "{failure:?}");
 }
 
 fn get_with_password(config: Config) {
-    config.credentials("ann", SECRET).build().get("/foo").expect("through the proxy");
+    let client = Client::new(config.credentials("ann", SECRET)).expect("a client");
+    client.keys().get("/foo").wait().expect("through the proxy");
 }
 
 #[test]

@@ -1,7 +1,8 @@
 //! A refresh over v2 empties the key where etcd is older than 2.3, which takes it for a set of the empty value.
 
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Failure, Response, Set};
+use etcd_client::keys::{Response, SetOptions};
+use etcd_client::{Client, Error, ErrorKind, Outcome};
+use etcd_test_clients::ms;
 use etcd_test_support::{Reply, ScriptedServer};
 
 use crate::member::Protocol::V2;
@@ -15,8 +16,8 @@ fn etcd(version: &'static str) -> ScriptedServer {
     })
 }
 
-fn refresh(client: &etcd_test_harness::Client) -> Result<Response, Failure> {
-    client.set_with(None, "/k", "", &Set { refresh: true, ttl_ms: Some(5000), ..Set::default() })
+fn refresh(client: &Client) -> Result<Response, Error> {
+    client.keys().set_with("/k", "", &SetOptions::new().refresh(true).ttl(ms(5000))).wait()
 }
 
 /// The methods of what it was asked.
@@ -37,8 +38,12 @@ fn an_etcd_that_knows_no_refresh_gets_none() {
         let client = V2.client(&[server.endpoint()]);
         for _ in 0..2 {
             let failure = refresh(&client).expect_err(version);
-            assert_eq!((failure.status, failure.outcome), (ETCD_ERR_UNSUPPORTED, ETCD_NOT_APPLIED), "{failure:?}");
-            assert!(failure.message.contains(shown), "{}", failure.message);
+            assert_eq!(
+                (failure.kind(), failure.outcome()),
+                (ErrorKind::Unsupported, Outcome::NotApplied),
+                "{failure:?}"
+            );
+            assert!(failure.to_string().contains(shown), "{failure}");
         }
         assert_eq!(asked(&server), ["GET", "GET"], "nothing was written");
     }
@@ -49,8 +54,10 @@ fn the_version_is_asked_before_the_first_refresh_alone() {
     for version in [r#"{"etcdserver":"2.3.8","etcdcluster":"2.3.0"}"#, r#"{"etcdserver":"3.4.23"}"#, "who knows"] {
         let server = etcd(version);
         let client = V2.client(&[server.endpoint()]);
-        (0..3).for_each(|_| drop(refresh(&client).expect(version)));
-        client.set("/k", "v").expect("set");
+        for _ in 0..3 {
+            refresh(&client).expect(version);
+        }
+        client.keys().set("/k", "v").wait().expect("set");
         assert_eq!(asked(&server), ["GET", "PUT", "PUT", "PUT", "PUT"], "{version}");
     }
 }

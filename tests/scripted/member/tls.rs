@@ -1,6 +1,6 @@
 //! A member behind TLS.
 
-use etcd_test_harness::Config;
+use etcd_client::Config;
 use etcd_test_support::certificates::LOCAL_NAMES;
 use etcd_test_support::{Authority, RawServer, TlsFront};
 use rustls::ServerConfig;
@@ -49,7 +49,7 @@ impl Protocol {
 
     /// A client that trusts this authority and no other.
     pub(crate) fn trusting(self, authority: &Authority, endpoints: &[String]) -> Config {
-        self.config(&[]).endpoints(endpoints).ca_pem(authority.pem())
+        self.config(&[]).endpoints(endpoints).set("ca_pem", authority.pem())
     }
 
     pub(crate) fn trusting_raw(self, authority: &Authority, server: &RawServer) -> Config {
