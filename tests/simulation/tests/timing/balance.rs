@@ -3,8 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use etcd_test_harness::capi::status::ETCD_OK;
-use etcd_test_harness::{Client, Config, KvWatch};
+use etcd_client::{Client, Config};
 use etcd_test_simulation::etcd::messages::Member;
 use etcd_test_simulation::etcd::{Command, PASSWORD, Treatment, USER, Version, member_id};
 use etcd_test_simulation::machine::{self, now};
@@ -22,7 +21,7 @@ fn balanced(config: Config) -> Config {
 
 /// The member that serves a get.
 fn member_of(world: &World, client: &Client) -> usize {
-    client.kv().get("k").expect("a get");
+    client.kv().get("k").wait().expect("a get");
     world.etcd.requests().iter().rfind(|request| Asked::of(request) == Read).expect("a request").member
 }
 
@@ -48,7 +47,7 @@ fn restart(world: &World, member: usize, clients: &[Client]) {
 #[test]
 fn after_a_rolling_restart_clients_return_one_by_one_and_no_call_fails() {
     on_cluster(|world| {
-        let clients: Vec<_> = (0..120).map(|_| balanced(world.config()).build()).collect();
+        let clients: Vec<_> = (0..120).map(|_| Client::new(balanced(world.config())).expect("a client")).collect();
         let members = || clients.iter().map(|client| member_of(world, client)).collect::<Vec<_>>();
         let first_choices = members();
         for member in 0..3 {
@@ -148,20 +147,20 @@ fn while_the_first_choice_is_down_the_second_gets_its_clients_back() {
 fn watches_and_renewals_follow_without_any_call_and_lose_nothing() {
     on_cluster(|world| {
         let client = client_with(world, &[1, 2, 0], balanced);
-        let lock = client.lock(None, "job", "", 3000).expect("the lock");
-        let watcher = client.kv().watch("n", &KvWatch::default()).expect("a watcher");
-        watcher.ready().expect("ready");
+        let lock = client.lock_with("job", &lasting(ms(3000))).wait().expect("the lock");
+        let mut watcher = client.kv().watch("n").expect("a watcher");
+        watcher.ready().wait().expect("ready");
         restart(world, 1, &[]);
         let mut members = Vec::new();
         for number in 0..200 {
             let since = now();
             machine::block_on(world.etcd.commit(|_| Command::put("n", number.to_string())));
-            assert_eq!(watcher.events(1)[0].kv.value, number.to_string().as_bytes());
+            assert_eq!(next_events(&mut watcher, 1)[0].kv.value(), number.to_string().as_bytes());
             sleep(SECOND / 2);
             members.extend(asked_for(world, Renew).iter().filter(|(at, _)| *at >= since).map(|(_, member)| *member));
         }
         members.dedup();
-        assert_eq!((members, lock.status()), (vec![2, 1], ETCD_OK));
+        assert_eq!((members, error_kind(lock.check())), (vec![2, 1], None));
         let since = now();
         sleep(60 * SECOND);
         let used: BTreeSet<_> = asked(world).iter().filter(|(at, ..)| *at >= since).map(|asked| asked.1).collect();
@@ -173,13 +172,13 @@ fn watches_and_renewals_follow_without_any_call_and_lose_nothing() {
 fn renewals_return_although_the_calls_have_never_left() {
     on_cluster(|world| {
         let client = client_with(world, &[1, 2, 0], balanced);
-        let session = client.session(None, 6000).expect("a session");
+        let session = client.session(ms(6000)).wait().expect("a session");
         restart(world, 1, &[]);
         let renews_at = || asked_for(world, Renew).last().expect("a renewal").1;
         sleep(30 * SECOND);
         assert_eq!(renews_at(), 2);
         sleep(70 * SECOND);
-        assert_eq!((renews_at(), session.status()), (1, ETCD_OK));
+        assert_eq!((renews_at(), error_kind(session.check())), (1, None));
     });
 }
 
@@ -187,9 +186,11 @@ fn renewals_return_although_the_calls_have_never_left() {
 fn a_new_member_gets_its_share_after_it_has_been_well_for_a_while() {
     on_cluster(|world| {
         machine::block_on(world.etcd.commit(|_| Command::RemoveMember(member_id(2))));
-        let clients: Vec<_> = (0..120).map(|_| balanced(world.config_for(&world.endpoints[..1])).build()).collect();
+        let clients: Vec<_> = (0..120)
+            .map(|_| Client::new(balanced(world.config_for(&world.endpoints[..1]))).expect("a client"))
+            .collect();
         let members = || clients.iter().map(|client| member_of(world, client)).collect::<Vec<_>>();
-        let sync = || clients.iter().for_each(|client| client.sync().expect("a sync"));
+        let sync = || clients.iter().for_each(|client| client.sync().wait().expect("a sync"));
         sync();
         let before = members();
         assert!((40..=80).contains(&before.iter().filter(|member| **member == 1).count()));
@@ -235,9 +236,9 @@ fn a_quiet_watcher_follows_through_a_store_that_is_compacted_all_the_time() {
     for (version, clients) in [(Version::V3_7_4, 8), (Version::V3_4_23, 1)] {
         simulate(Setup { version, ..Setup::default() }, move |world| {
             let clients: Vec<_> = (0..clients).map(|_| client_with(world, &[1, 2, 0], balanced)).collect();
-            let watch = |client: &Client| client.kv().watch("quiet", &KvWatch::default()).expect("a watcher");
+            let watch = |client: &Client| client.kv().watch("quiet").expect("a watcher");
             let watchers: Vec<_> = clients.iter().map(watch).collect();
-            watchers.iter().for_each(|watcher| watcher.ready().expect("ready"));
+            watchers.iter().for_each(|watcher| watcher.ready().wait().expect("ready"));
             restart(world, 1, &[]);
             // After any reconnect, an old server needs some seconds of history to confirm a quiet watch.
             let kept = if version == Version::V3_4_23 { 50 } else { 0 };
@@ -248,7 +249,9 @@ fn a_quiet_watcher_follows_through_a_store_that_is_compacted_all_the_time() {
             }
             assert_eq!(asked(world).last().expect("a request").1, 1);
             machine::block_on(world.etcd.commit(|_| Command::put("quiet", "now")));
-            watchers.iter().for_each(|watcher| assert_eq!(watcher.events(1)[0].kv.value, b"now"));
+            for mut watcher in watchers {
+                assert_eq!(next_events(&mut watcher, 1)[0].kv.value(), b"now");
+            }
         });
     }
 }
@@ -257,15 +260,15 @@ fn a_quiet_watcher_follows_through_a_store_that_is_compacted_all_the_time() {
 fn a_client_that_could_not_log_in_again_stays_and_keeps_its_lease() {
     simulate(Setup { has_users: true, ..Setup::default() }, |world| {
         let client = client_with(world, &[1, 2, 0], balanced);
-        let session = client.session(None, 6000).expect("a session");
+        let session = client.session(ms(6000)).wait().expect("a session");
         restart(world, 1, &[]);
         sleep(10 * SECOND);
         client.set_credentials(USER, "not yet the password").expect("set");
         sleep(200 * SECOND);
         let renews_at = || asked_for(world, Renew).last().expect("a renewal").1;
-        assert_eq!((renews_at(), session.status()), (2, ETCD_OK));
+        assert_eq!((renews_at(), error_kind(session.check())), (2, None));
         client.set_credentials(USER, PASSWORD).expect("set");
         sleep(100 * SECOND);
-        assert_eq!((renews_at(), session.status()), (1, ETCD_OK));
+        assert_eq!((renews_at(), error_kind(session.check())), (1, None));
     });
 }

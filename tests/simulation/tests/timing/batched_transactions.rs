@@ -2,10 +2,9 @@
 
 use std::time::Duration;
 
-use etcd_test_harness::capi::client::log::ETCD_LOG_WARN;
-use etcd_test_harness::capi::kv::arguments::*;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Future, Journal, KvDelete, KvGet, KvPut, Txn};
+use etcd_client::kv::{Compare, DeleteOptions, GetOptions, PutOptions, PutResponse, Relation, Txn};
+use etcd_client::{Client, Config, ErrorKind, LogLevel, Outcome, Pending};
+use etcd_test_clients::{Journal, metric};
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::etcd::messages::request_op::Request::{RequestPut, RequestRange, RequestTxn};
 use etcd_test_simulation::etcd::messages::{RangeRequest, TxnRequest};
@@ -14,7 +13,7 @@ use etcd_test_simulation::machine::now;
 use etcd_test_simulation::network::{self, Condition, Host};
 use etcd_test_simulation::world::{Setup, World, simulate, sleep};
 
-use crate::batches::{ALONE, exists, succeed, verdict};
+use crate::batches::{ALONE, exists, start_eight};
 use crate::fixture::*;
 
 #[track_caller]
@@ -35,9 +34,9 @@ fn client(world: &World, configure: impl Fn(Config) -> Config) -> Client {
     client
 }
 
-fn creates(client: &Client, prefix: &str, count: usize) -> Vec<Future> {
-    let if_absent = KvPut { prev_revision: Some(0), ..KvPut::default() };
-    (0..count).map(|number| client.kv().put_async(format!("{prefix}{number}"), "v", &if_absent)).collect()
+fn creates(client: &Client, prefix: &str, count: usize) -> Vec<Pending<PutResponse>> {
+    let if_absent = PutOptions::new().prev_revision(0);
+    (0..count).map(|number| client.kv().put_with(format!("{prefix}{number}"), "v", &if_absent).start()).collect()
 }
 
 fn batches_since(world: &World, since: Duration) -> Vec<TxnRequest> {
@@ -78,26 +77,27 @@ fn a_lone_call_goes_at_once_and_as_it_is() {
 fn two_calls_share_a_request_unless_one_writes_what_the_other_touches() {
     on_new_etcd(|world| {
         let client = client(world, |config| config.namespace("n/"));
-        let if_empty = |key, end| Txn::new().if_range(key, end, ETCD_KV_VERSION, ETCD_EQUAL, 0);
-        let one = Txn::new().if_value("read", ETCD_EQUAL, "").put("b", "").otherwise().delete("d");
+        let if_empty = |key, end| Txn::new().when(Compare::version(key, Relation::Equal, 0).range_end(end));
+        let one = Txn::new().when(Compare::value("read", Relation::Equal, "")).put("b", "").otherwise().delete("d");
         let cases = [
             (Txn::new().get("read"), true),
             (if_empty("a", "b"), true),
             (if_empty("e", "\0"), true),
             (if_empty("a", "c"), false),
             (if_empty("c", "\0"), false),
-            (Txn::new().if_value("b", ETCD_EQUAL, ""), false),
+            (Txn::new().when(Compare::value("b", Relation::Equal, "")), false),
             (Txn::new().get("d"), false),
             (Txn::new().delete("d"), false),
-            (Txn::new().otherwise().txn(&Txn::new().delete("read")), false),
+            (Txn::new().otherwise().nested(&Txn::new().delete("read")), false),
         ];
         for (number, (other, is_shared)) in cases.into_iter().enumerate() {
             let other = other.put("own", "");
             for (order, pair) in [[&one, &other], [&other, &one]].into_iter().enumerate() {
                 let batches = batches_of(world, || {
-                    let mut futures = creates(&client, &format!("{number}/{order}/"), ALONE);
-                    futures.extend(pair.map(|txn| client.kv().commit_async(txn)));
-                    succeed(futures);
+                    let alone = creates(&client, &format!("{number}/{order}/"), ALONE);
+                    let commits = pair.map(|txn| client.kv().commit(txn).start());
+                    succeed(alone);
+                    succeed(commits);
                 });
                 assert_eq!(batches, Vec::from_iter(is_shared.then_some(2)), "case {number}");
             }
@@ -107,28 +107,28 @@ fn two_calls_share_a_request_unless_one_writes_what_the_other_touches() {
 
 #[test]
 fn only_the_applications_small_transactions_that_write_are_nested() {
-    let calls: [fn(&Client, &str) -> Future; 7] = [
-        |client, key| client.kv().put_async(key, "", &KvPut::default()),
-        |client, key| client.kv().commit_async(&Txn::new().get(key)),
-        |client, key| client.kv().commit_async(&Txn::new().delete_with(key, &KvDelete::prefix())),
-        |client, key| client.kv().commit_async(&Txn::new().delete(key).delete(key)),
-        |client, key| client.kv().commit_async(&Txn::new().put(key, "").get_with(key, &KvGet::prefix())),
-        |client, key| client.kv().commit_async(&(0..16).fold(Txn::new().put(key, ""), |txn, _| txn.get(key))),
-        |client, key| {
-            client.kv().commit_async(&Txn::new().put_with(key, "", &KvPut { ttl_ms: Some(9000), ..KvPut::default() }))
-        },
+    let txns: [fn(&str) -> Txn; 6] = [
+        |key| Txn::new().get(key),
+        |key| Txn::new().delete_with(key, &DeleteOptions::new().prefix(true)),
+        |key| Txn::new().delete(key).delete(key),
+        |key| Txn::new().put(key, "").get_with(key, &by_prefix()),
+        |key| (0..16).fold(Txn::new().put(key, ""), |txn, _| txn.get(key)),
+        |key| Txn::new().put_with(key, "", &PutOptions::new().ttl(ms(9000))),
     ];
     on_new_etcd(move |world| {
         let client = client(world, |config| config);
-        let before = client.metric("batches_total");
-        for (position, call) in calls.into_iter().enumerate() {
-            succeed((0..8).map(|number| call(&client, &format!("k{number}"))).collect());
-            assert_eq!(client.metric("batches_total"), before, "call {position}");
+        let before = metric(&client, "batches_total");
+        let keys: [String; 8] = std::array::from_fn(|number| format!("k{number}"));
+        succeed(keys.each_ref().map(|key| client.kv().put(key, "").start()));
+        assert_eq!(metric(&client, "batches_total"), before, "plain puts");
+        for (position, txn) in txns.into_iter().enumerate() {
+            succeed(keys.each_ref().map(|key| client.kv().commit(&txn(key)).start()));
+            assert_eq!(metric(&client, "batches_total"), before, "transaction {position}");
         }
-        let session = client.session(None, 0).expect("a session");
-        let locks: Vec<_> = (0..8).map(|number| session.acquire_async(None, format!("lock{number}"), "")).collect();
-        locks.iter().for_each(|lock| drop(lock.completed().take_lock().expect("a lock")));
-        assert_eq!(client.metric("batches_total"), before);
+        let session = client.session(Duration::ZERO).wait().expect("a session");
+        let locks: Vec<_> = (0..8).map(|number| session.lock(format!("lock{number}")).start()).collect();
+        succeed(locks);
+        assert_eq!(metric(&client, "batches_total"), before);
     });
 }
 
@@ -136,7 +136,7 @@ fn only_the_applications_small_transactions_that_write_are_nested() {
 fn a_full_batch_leaves_room_for_its_nested_operations_and_its_receipt() {
     for (has_receipts, most) in [(false, 127), (true, 126)] {
         on_new_etcd(move |world| {
-            let client = client(world, |config| if has_receipts { config.receipts("r/") } else { config });
+            let client = client(world, |config| if has_receipts { config.set("receipts", "r/") } else { config });
             assert_eq!(batches_of(world, || succeed(creates(&client, "k", ALONE + 140))), [most, 140 - most]);
         });
     }
@@ -146,7 +146,7 @@ fn a_full_batch_leaves_room_for_its_nested_operations_and_its_receipt() {
 fn the_largest_values_that_a_batch_can_return_fit_the_limit_on_a_response() {
     for (limit, expected) in [(3 << 20, &[][..]), (5 << 20, &[3, 3, 3])] {
         on_new_etcd(move |world| {
-            let client = client(world, |config| config.max_response_bytes(limit));
+            let client = client(world, |config| config.set("max_response_bytes", limit.to_string()));
             assert_eq!(batches_of(world, || succeed(creates(&client, "k", ALONE + 9))), expected);
         });
     }
@@ -158,12 +158,16 @@ fn a_comparison_that_does_not_hold_is_no_reason_to_go_alone() {
         let client = client(world, |config| config);
         succeed(creates(&client, "k", 8));
         for number in 0..8 {
-            let if_absent = KvPut { prev_revision: Some(0), ..KvPut::default() };
-            client.kv().put_with(format!("k{number}"), "", &if_absent).expect_err("it exists");
+            let if_absent = PutOptions::new().prev_revision(0);
+            client.kv().put_with(format!("k{number}"), "", &if_absent).wait().expect_err("it exists");
         }
-        let refuse = |future: &Future| assert_eq!(verdict(future.finish_kv()), (ETCD_ERR_CONDITION, ETCD_NOT_APPLIED));
-        assert_eq!(batches_of(world, || creates(&client, "k", 8).iter().for_each(refuse)), [8 - ALONE]);
-        assert_eq!(client.metric("failed_calls_total"), 0.0);
+        let create_again = || {
+            for future in creates(&client, "k", 8) {
+                assert_eq!(verdict(future.wait()), Err((ErrorKind::Condition, Outcome::NotApplied)));
+            }
+        };
+        assert_eq!(batches_of(world, create_again), [8 - ALONE]);
+        assert_eq!(metric(&client, "failed_calls_total"), 0.0);
     });
 }
 
@@ -171,9 +175,11 @@ fn a_comparison_that_does_not_hold_is_no_reason_to_go_alone() {
 fn a_quota_that_overlooks_nested_operations_sees_which_batches_put() {
     on_new_etcd(|world| {
         let (client, began) = (client(world, |config| config), now());
-        let mut futures = creates(&client, "k", 8);
-        futures.extend((0..6).map(|number| client.kv().commit_async(&Txn::new().delete(number.to_string()))));
-        succeed(futures);
+        let puts = creates(&client, "k", 8);
+        let deletes: Vec<_> =
+            (0..6).map(|number| client.kv().commit(&Txn::new().delete(number.to_string())).start()).collect();
+        succeed(puts);
+        succeed(deletes);
         let shows_put = |batch: &TxnRequest| batch.failure.iter().any(|it| matches!(it.request, Some(RequestPut(_))));
         let mut batches: Vec<_> = batches_since(world, began).iter().map(|it| (calls_in(it), shows_put(it))).collect();
         batches.sort_unstable();
@@ -190,10 +196,11 @@ fn nothing_is_nested_unless_the_server_is_known_to_check_the_permissions() {
                     "Status" if !tells_release => Refuse(Refusal::PERMISSION_DENIED),
                     _ => ServeAfter(ms(1)),
                 });
-                let client = client_with(world, &[1], |it| batching(if has_receipts { it.receipts("r/") } else { it }));
+                let client =
+                    client_with(world, &[1], |it| batching(if has_receipts { it.set("receipts", "r/") } else { it }));
                 (0..20).for_each(|round| succeed(creates(&client, &format!("{round}/"), 8)));
                 assert_eq!(batches_since(world, ms(0)), []);
-                assert!(client.metric("batches_total") <= 1.0, "calls keep waiting for batches that cannot leave");
+                assert!(metric(&client, "batches_total") <= 1.0, "calls keep waiting for batches that cannot leave");
             });
         }
     }
@@ -239,10 +246,10 @@ fn a_put_that_returns_the_previous_value_goes_alone_if_the_client_has_a_user() {
         simulate(Setup { version: Version::V3_7_4, has_users, ..Setup::default() }, move |world| {
             let client = client(world, |config| config);
             let is_batched = |prev_kv| {
-                let options = KvPut { prev_kv, ..KvPut::default() };
+                let options = PutOptions::new().prev_kv(prev_kv);
                 let commit =
-                    |number: usize| client.kv().commit_async(&Txn::new().put_with(number.to_string(), "v", &options));
-                let load = || (0..20).for_each(|_| succeed((0..8).map(commit).collect()));
+                    |number: usize| client.kv().commit(&Txn::new().put_with(number.to_string(), "v", &options)).start();
+                let load = || (0..20).for_each(|_| succeed((0..8).map(commit).collect::<Vec<_>>()));
                 !batches_of(world, load).is_empty()
             };
             assert!(is_batched(false));
@@ -255,7 +262,7 @@ fn a_put_that_returns_the_previous_value_goes_alone_if_the_client_has_a_user() {
 fn a_member_that_is_no_endpoint_is_asked_until_it_answers_and_named_once_meanwhile() {
     simulate(Setup { version: Version::V3_7_4, has_users: true, ..Setup::default() }, |world| {
         let journal = Journal::new();
-        let client = client_with(world, &[1], |config| journal.on(batching(config), ETCD_LOG_WARN));
+        let client = client_with(world, &[1], |config| journal.on(batching(config), LogLevel::Warn));
         let connects_at = |second: u64| {
             sleep_until(Duration::from_secs(second));
             let before = network::traffic(CLIENT).connects;
@@ -270,7 +277,7 @@ fn a_member_that_is_no_endpoint_is_asked_until_it_answers_and_named_once_meanwhi
         connects_at(20);
         assert!(world.etcd.requests().iter().any(|request| request.from == CLIENT && request.member == 2));
         assert_eq!(connects_at(30), 0);
-        let warnings = journal.texts(ETCD_LOG_WARN);
+        let warnings = journal.texts(LogLevel::Warn);
         assert!(matches!(&warnings[..], [line] if line.contains(&world.endpoints[2])), "{warnings:?}");
     });
 }
@@ -303,17 +310,19 @@ fn an_unfit_member_keeps_batches_off_after_the_client_has_left_it() {
 
 #[test]
 fn a_cancelled_call_is_in_doubt_only_if_its_batch_has_left() {
-    for (pause, outcome) in [(Duration::from_micros(100), ETCD_NOT_APPLIED), (ms(50), ETCD_MAYBE_APPLIED)] {
+    for (pause, outcome) in [(Duration::from_micros(100), Outcome::NotApplied), (ms(50), Outcome::MaybeApplied)] {
         on_new_etcd(move |world| {
             let client = client(world, |config| config);
             treat(world, |_, _| ServeAfter(ms(100)));
-            let mut futures = creates(&client, "k", 8);
+            let if_absent = PutOptions::new().prev_revision(0);
+            let context = cancellable();
+            let mut futures = start_eight(ALONE, &context, |key| client.kv().put_with(key, "v", &if_absent));
             sleep(pause);
             let cancelled = futures.remove(ALONE);
-            cancelled.cancel();
-            assert_eq!(verdict(cancelled.finish_kv()), (ETCD_ERR_CANCELED, outcome));
+            context.cancel();
+            assert_eq!(verdict(cancelled.wait()), Err((ErrorKind::Canceled, outcome)));
             succeed(futures);
-            assert_eq!(exists(world, &format!("k{ALONE}")), outcome == ETCD_MAYBE_APPLIED);
+            assert_eq!(exists(world, &format!("k{ALONE}")), outcome == Outcome::MaybeApplied);
         });
     }
 }
@@ -322,8 +331,8 @@ fn a_cancelled_call_is_in_doubt_only_if_its_batch_has_left() {
 fn a_lost_response_is_rebuilt_in_a_few_round_trips_unless_the_history_is_gone() {
     for compacts in [false, true] {
         on_new_etcd(move |world| {
-            let client = client(world, |config| config.receipts("r/"));
-            client.kv().put("k7", "taken").expect("a put");
+            let client = client(world, |config| config.set("receipts", "r/"));
+            client.kv().put("k7", "taken").wait().expect("a put");
             let _far = Condition::Delay { host: CLIENT, each_way: ms(50) }.impose();
             let (began, futures) = (now(), creates(&client, "k", 100));
             while !exists(world, "k99") {
@@ -331,18 +340,21 @@ fn a_lost_response_is_rebuilt_in_a_few_round_trips_unless_the_history_is_gone() 
             }
             network::reset_connections(CLIENT);
             as_other_client(world, move |other| {
-                let revision = other.kv().delete("k7").expect("a delete").revision;
+                let revision = other.kv().delete("k7").wait().expect("a delete").header.revision;
                 if compacts {
-                    other.kv().compact(revision, false).expect("a compaction");
+                    other.kv().compact(revision).wait().expect("a compaction");
                 }
             });
-            for (number, future) in futures.iter().enumerate().skip(ALONE) {
+            let mut futures = futures.into_iter().enumerate();
+            // Dropping them would cancel them.
+            let _alone: Vec<_> = futures.by_ref().take(ALONE).collect();
+            for (number, future) in futures {
                 let expected = match number {
-                    _ if compacts => (ETCD_ERR_API, ETCD_MAYBE_APPLIED),
-                    7 => (ETCD_ERR_CONDITION, ETCD_NOT_APPLIED),
-                    _ => (ETCD_OK, ETCD_APPLIED),
+                    _ if compacts => Err((ErrorKind::Api, Outcome::MaybeApplied)),
+                    7 => Err((ErrorKind::Condition, Outcome::NotApplied)),
+                    _ => Ok(()),
                 };
-                assert_eq!(verdict(future.finish_kv()), expected, "call {number}");
+                assert_eq!(verdict(future.wait()), expected, "call {number}");
                 assert_eq!(exists(world, &format!("k{number}")), number != 7);
             }
             assert_eq!(batches_since(world, began).len(), 2, "it is sent again");
@@ -355,21 +367,21 @@ fn a_lost_response_is_rebuilt_in_a_few_round_trips_unless_the_history_is_gone() 
 fn with_receipts_a_call_that_is_hard_to_rebuild_goes_alone() {
     let cases: [(fn() -> Txn, bool); 3] = [
         (|| Txn::new().get("a"), true),
-        (|| Txn::new().if_range("a", "b", ETCD_KV_VERSION, ETCD_EQUAL, 0), false),
-        (|| Txn::new().get_with("a", &KvGet { revision: 1, ..KvGet::default() }), false),
+        (|| Txn::new().when(Compare::version("a", Relation::Equal, 0).range_end("b")), false),
+        (|| Txn::new().get_with("a", &GetOptions::new().revision(1)), false),
     ];
     on_new_etcd(move |world| {
-        let client = client(world, |config| config.receipts("r/"));
+        let client = client(world, |config| config.set("receipts", "r/"));
         for (position, (begin, is_shared)) in cases.into_iter().enumerate() {
-            let commit = |number| client.kv().commit_async(&begin().put(format!("k{number}"), ""));
-            let batches = batches_of(world, || succeed((0..8).map(commit).collect()));
+            let commit = |number| client.kv().commit(&begin().put(format!("k{number}"), "")).start();
+            let batches = batches_of(world, || succeed((0..8).map(commit).collect::<Vec<_>>()));
             assert_eq!(batches, Vec::from_iter(is_shared.then_some(8 - ALONE)), "case {position}");
         }
     });
 }
 
 /// The last call must write the key "last".
-fn lose_response(world: &World, start: impl FnOnce() -> Vec<Future>) -> Vec<Future> {
+fn lose_response<T>(world: &World, start: impl FnOnce() -> T) -> T {
     let _far = Condition::Delay { host: CLIENT, each_way: ms(50) }.impose();
     let futures = start();
     while !exists(world, "last") {
@@ -382,39 +394,37 @@ fn lose_response(world: &World, start: impl FnOnce() -> Vec<Future>) -> Vec<Futu
 #[test]
 fn a_key_that_cannot_be_read_leaves_only_its_own_call_in_doubt() {
     on_new_etcd(|world| {
-        let client = client(world, |config| config.receipts("r/"));
+        let client = client(world, |config| config.set("receipts", "r/"));
         world.etcd.intercept(|request: &Request| match &*request.method {
             "Range" if decode::<RangeRequest>(request).key == "hidden" => Refuse(Refusal::PERMISSION_DENIED),
             _ => ServeAfter(ms(1)),
         });
-        let mut futures = lose_response(world, || {
-            let mut futures = creates(&client, "k", 6);
+        let (puts, [hidden, last]) = lose_response(world, || {
+            let puts = creates(&client, "k", 6);
             let txns = [Txn::new().delete("hidden").put("own", ""), Txn::new().put("last", "")];
-            futures.extend(txns.iter().map(|txn| client.kv().commit_async(txn)));
-            futures
+            (puts, txns.map(|txn| client.kv().commit(&txn).start()))
         });
-        let failure = futures.remove(6).finish_kv().expect_err("its part is lost");
-        assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED);
-        assert!(failure.message.contains("permission denied"), "{failure:?}");
-        succeed(futures);
-        assert_eq!(client.metric("failed_calls_total"), 1.0);
+        let failure = hidden.wait().expect_err("its part is lost");
+        assert_eq!(failure.outcome(), Outcome::MaybeApplied);
+        assert!(failure.to_string().contains("permission denied"), "{failure:?}");
+        succeed(puts);
+        last.wait().expect("a commit");
+        assert_eq!(metric(&client, "failed_calls_total"), 1.0);
     });
 }
 
 #[test]
 fn a_comparison_is_rebuilt_without_the_value_unless_it_needs_that_or_the_lease() {
     on_new_etcd(|world| {
-        let client = client(world, |config| config.receipts("r/"));
+        let client = client(world, |config| config.set("receipts", "r/"));
         let txn = Txn::new()
-            .if_field("version", ETCD_KV_VERSION, ETCD_EQUAL, 0)
-            .if_field("lease", ETCD_KV_LEASE, ETCD_EQUAL, 0)
-            .if_value("warm0", ETCD_EQUAL, "v")
+            .when(Compare::version("version", Relation::Equal, 0))
+            .when(Compare::lease("lease", Relation::Equal, 0))
+            .when(Compare::value("warm0", Relation::Equal, "v"))
             .put("last", "");
-        succeed(lose_response(world, || {
-            let mut futures = creates(&client, "k", 6);
-            futures.push(client.kv().commit_async(&txn));
-            futures
-        }));
+        let (puts, commit) = lose_response(world, || (creates(&client, "k", 6), client.kv().commit(&txn).start()));
+        succeed(puts);
+        commit.wait().expect("a commit");
         let requests = world.etcd.requests();
         let gets: Vec<_> = requests.iter().filter(|it| &*it.method == "Range").map(decode::<RangeRequest>).collect();
         let is_keys_only = |key: &str| gets.iter().find(|get| get.key == key).expect("a get").keys_only;
@@ -424,19 +434,19 @@ fn a_comparison_is_rebuilt_without_the_value_unless_it_needs_that_or_the_lease()
 
 #[test]
 fn a_call_that_has_returned_a_large_value_goes_alone_the_next_time() {
-    let calls: [fn(&Client) -> Future; 2] = [
-        |client| client.kv().put_async("large", "", &KvPut { prev_revision: Some(0), ..KvPut::default() }),
-        |client| client.kv().commit_async(&Txn::new().get("large").put("own", "")),
+    let calls: [fn(&Client); 2] = [
+        |client| drop(client.kv().put_with("large", "", &PutOptions::new().prev_revision(0)).start().wait()),
+        |client| drop(client.kv().commit(&Txn::new().get("large").put("own", "")).start().wait()),
     ];
     for call in calls {
         for (others, first_batches) in [(0, &[][..]), (ALONE + 4, &[5])] {
             on_new_etcd(move |world| {
-                as_other_client(world, |other| other.kv().put("large", "v".repeat(40 << 10)).expect("a put"));
+                as_other_client(world, |other| other.kv().put("large", "v".repeat(40 << 10)).wait().expect("a put"));
                 let client = client(world, |config| config);
                 let round = |prefix, count| {
                     batches_of(world, || {
                         let futures = creates(&client, prefix, count);
-                        drop(call(&client).finish_kv());
+                        call(&client);
                         succeed(futures);
                     })
                 };

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use etcd_test_harness::capi::refusal_codes::*;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, Future, KvGet, KvPut, KvResult};
+use etcd_client::kv::{GetResponse, PutResponse};
+use etcd_client::{ApiCode, Call, Client, Config, Context, ErrorKind, Outcome, Pending};
+use etcd_test_clients::{ValueText, metric};
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::etcd::messages::TxnRequest;
 use etcd_test_simulation::etcd::{Command, Refusal, Request, Version};
@@ -29,18 +29,21 @@ fn client(world: &World, members: &[usize], configure: impl Fn(Config) -> Config
     client
 }
 
-fn gets(client: &Client, context: Option<&Context>, count: usize) -> Vec<Future> {
-    (0..count).map(|number| client.kv_with(context).get_async(format!("k{number}"), &KvGet::default())).collect()
+fn gets(client: &Client, context: Option<&Context>, count: usize) -> Vec<Pending<GetResponse>> {
+    (0..count).map(|number| within(context, client.kv().get(format!("k{number}"))).start()).collect()
 }
 
-fn puts(client: &Client, context: Option<&Context>, prefix: &str, count: usize) -> Vec<Future> {
-    (0..count)
-        .map(|number| client.kv_with(context).put_async(format!("{prefix}{number}"), "v", &KvPut::default()))
-        .collect()
+fn puts(client: &Client, context: Option<&Context>, prefix: &str, count: usize) -> Vec<Pending<PutResponse>> {
+    (0..count).map(|number| within(context, client.kv().put(format!("{prefix}{number}"), "v")).start()).collect()
 }
 
-pub(super) fn succeed(futures: Vec<Future>) {
-    futures.iter().for_each(|future| drop(future.finish_kv().expect("a response")));
+/// Starts the puts of `k0` to `k7`. Only the one at `position` gets the context.
+pub(super) fn start_eight(
+    position: usize,
+    context: &Context,
+    put: impl Fn(String) -> Call<PutResponse>,
+) -> Vec<Pending<PutResponse>> {
+    (0..8).map(|number| within((number == position).then_some(context), put(format!("k{number}"))).start()).collect()
 }
 
 /// The number of operations in each transaction since then.
@@ -55,18 +58,14 @@ pub(super) fn exists(world: &World, key: &str) -> bool {
     world.etcd.store().get(key.as_bytes(), i64::MAX).is_some()
 }
 
-pub(super) fn verdict(result: KvResult) -> (i32, i32) {
-    result.map_or_else(|failure| (failure.status, failure.outcome), |_| (ETCD_OK, ETCD_APPLIED))
-}
-
 #[test]
 fn a_lone_call_goes_at_once_and_as_it_is() {
     on_cluster(|world| {
         let client = client_with(world, &[1], |config| config.set("batch_writes", "true"));
         for _ in 0..10 {
-            client.kv().put("k", "v").and_then(|_| client.kv().get("k")).expect("a response");
+            client.kv().put("k", "v").wait().and_then(|_| client.kv().get("k").wait()).expect("a response");
         }
-        assert_eq!((now(), batches_since(world, ms(0)).len(), client.metric("batches_total")), (ms(0), 0, 0.0));
+        assert_eq!((now(), batches_since(world, ms(0)).len(), metric(&client, "batches_total")), (ms(0), 0, 0.0));
     });
 }
 
@@ -88,11 +87,13 @@ fn calls_that_go_alone_all_the_time_do_not_hold_a_batch_back() {
     on_cluster(|world| {
         let client = client(world, &[1], |config| config);
         treat_at(world, &[1], Write, ServeAfter(ms(5)));
-        let put = || client.kv().put_async("hot", "", &KvPut::default());
+        let put = || client.kv().put("hot", "").start();
         let first: Vec<_> = (0..=ALONE).map(|_| put()).collect();
         let later = (0..100).map(|_| (sleep(Duration::from_micros(200)), put()).1);
         let _later: Vec<_> = later.collect();
-        assert!(first.iter().all(Future::is_ready));
+        for mut put in first {
+            result_now(&mut put).expect("a put");
+        }
     });
 }
 
@@ -104,11 +105,13 @@ fn the_callers_of_futures_come_to_share_one_batch() {
         treat(world, |_, _| ServeAfter(Duration::from_micros(300)));
         let mut futures = gets(&client, None, CALLERS);
         for _ in 0..10 {
-            for future in &mut futures {
-                future.finish_kv().expect("a response");
-                *future = client.kv().get_async("k", &KvGet::default());
+            let call_again = |future: Pending<GetResponse>| {
+                future.wait().expect("a response");
+                let next = client.kv().get("k").start();
                 sleep(Duration::from_micros(10));
-            }
+                next
+            };
+            futures = futures.into_iter().map(call_again).collect();
         }
         succeed(futures);
         let batches = batches_since(world, now() - ms(2));
@@ -122,12 +125,14 @@ fn with_nothing_in_flight_a_get_leaves_at_once_although_results_are_not_taken() 
         on_cluster(move |world| {
             let client = client(world, &[1], |config| config);
             treat(world, |_, _| ServeAfter(ms(1)));
+            let before = metric(&client, "calls_total");
             let mut futures = gets(&client, None, 8);
-            while !futures.iter().all(Future::is_ready) {
+            // A poll would take the result.
+            while metric(&client, "calls_total") < before + 8.0 {
                 sleep(Duration::from_micros(10));
             }
-            succeed(futures.drain(..taken).collect());
-            assert_eq!(timed(|| client.kv().get("k").expect("a response")).1, ms(1));
+            succeed(futures.drain(..taken));
+            assert_eq!(timed(|| client.kv().get("k").wait().expect("a response")).1, ms(1));
         });
     }
 }
@@ -137,11 +142,11 @@ fn a_read_does_not_join_a_request_that_has_left() {
     on_cluster(|world| {
         let client = client(world, &[1], |config| config);
         let _far = Condition::Delay { host: CLIENT, each_way: ms(100) }.impose();
-        let earlier = gets(&client, None, 10);
+        let mut earlier = gets(&client, None, 10);
         sleep(ms(150));
-        as_other_client(world, |other| other.kv().put("k9", "new").expect("a put"));
-        assert_eq!(gets(&client, None, 10)[9].finish_kv().expect("a get").value(), "new");
-        assert_eq!(earlier[9].finish_kv().expect("a get").count, 0);
+        as_other_client(world, |other| other.kv().put("k9", "new").wait().expect("a put"));
+        assert_eq!(gets(&client, None, 10).remove(9).wait().expect("a get").value_text(), "new");
+        assert_eq!(earlier.remove(9).wait().expect("a get").count, 0);
     });
 }
 
@@ -150,14 +155,19 @@ fn the_others_get_their_results_when_the_call_that_has_sent_a_batch_gives_up() {
     on_cluster(|world| {
         let client = client(world, &[1], |config| config);
         treat_at(world, &[1], Write, ServeAfter(ms(100)));
-        let (began, futures) = (now(), puts(&client, None, "k", 8));
+        let began = now();
+        let context = cancellable();
+        let mut futures = start_eight(ALONE, &context, |key| client.kv().put(key, "v"));
         sleep(ms(50));
-        futures[ALONE].cancel();
-        let failure = futures[ALONE].finish_kv().expect_err("cancelled");
-        assert_eq!((failure.status, failure.outcome, now() - began), (ETCD_ERR_CANCELED, ETCD_MAYBE_APPLIED, ms(50)));
-        assert_eq!((failure.endpoint.as_ref(), failure.list.len()), (Some(&world.endpoints[1]), 1));
-        assert!(failure.message.contains("waiting for the answer"), "{failure:?}");
-        assert!(futures[ALONE + 1..].iter().all(|future| future.finish_kv().is_ok()));
+        context.cancel();
+        let failure = futures.remove(ALONE).wait().expect_err("cancelled");
+        assert_eq!(
+            (failure.kind(), failure.outcome(), now() - began),
+            (ErrorKind::Canceled, Outcome::MaybeApplied, ms(50))
+        );
+        assert_eq!((failure.endpoint(), failure.list().len()), (Some(world.endpoints[1].as_str()), 1));
+        assert!(failure.to_string().contains("waiting for the answer"), "{failure:?}");
+        succeed(futures);
         assert_eq!(batches_since(world, began), [6]);
     });
 }
@@ -168,9 +178,9 @@ fn each_call_keeps_its_deadline_and_the_request_has_the_latest() {
         let client = client(world, &[1], |config| config);
         treat_at(world, &[1], Write, ServeAfter(ms(1500)));
         let (began, _alone) = (now(), puts(&client, None, "alone", ALONE));
-        let short = puts(&client, Some(&Context::with_timeout_ms(1100)), "short", 2);
-        let long = puts(&client, Some(&Context::with_timeout_ms(1900)), "long", 2);
-        assert_eq!(verdict(short[0].finish_kv()), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_MAYBE_APPLIED));
+        let mut short = puts(&client, Some(&Context::with_timeout(ms(1100))), "short", 2);
+        let long = puts(&client, Some(&Context::with_timeout(ms(1900))), "long", 2);
+        assert_eq!(verdict(short.remove(0).wait()), Err((ErrorKind::DeadlineExceeded, Outcome::MaybeApplied)));
         assert_eq!(now() - began, ms(1100));
         succeed(long);
         assert_eq!(batches_since(world, began), [4]);
@@ -182,8 +192,8 @@ fn a_short_deadline_does_not_wait_for_the_share_of_a_long_one() {
     on_cluster(|world| {
         let client = client(world, &[1, 2], |config| config);
         Outage::Frozen.strike(world, 1);
-        let long = gets(&client, Some(&Context::with_timeout_ms(60_000)), 6);
-        succeed(gets(&client, Some(&Context::with_timeout_ms(900)), 6));
+        let long = gets(&client, Some(&Context::with_timeout(ms(60_000))), 6);
+        succeed(gets(&client, Some(&Context::with_timeout(ms(900))), 6));
         succeed(long);
     });
 }
@@ -196,11 +206,12 @@ fn a_write_that_leaves_before_its_batch_is_sent_is_not_applied() {
             let client = client(world, &[1], |config| config);
             network::reset_connections(CLIENT);
             let _far = Condition::Delay { host: CLIENT, each_way: ms(50) }.impose();
-            let futures = puts(&client, None, "k", 8);
+            let context = cancellable();
+            let mut futures = start_eight(5, &context, |key| client.kv().put(key, "v"));
             sleep(if is_connecting { ms(50) } else { Duration::from_micros(100) });
-            futures[5].cancel();
-            assert_eq!(verdict(futures[5].finish_kv()), (ETCD_ERR_CANCELED, ETCD_NOT_APPLIED));
-            assert_eq!(futures.iter().filter(|future| future.finish_kv().is_ok()).count(), 7);
+            context.cancel();
+            assert_eq!(verdict(futures.remove(5).wait()), Err((ErrorKind::Canceled, Outcome::NotApplied)));
+            succeed(futures);
             sleep(ms(5000));
             assert!(!exists(world, "k5") && exists(world, "k4") && exists(world, "k6"));
         });
@@ -215,7 +226,9 @@ fn writes_without_a_response_are_in_doubt_and_not_sent_again() {
         let (began, futures) = (now(), puts(&client, None, "k", 8));
         sleep(ms(100));
         network::reset_connections(CLIENT);
-        assert!(futures.iter().all(|future| verdict(future.finish_kv()) == (ETCD_ERR_IO, ETCD_MAYBE_APPLIED)));
+        assert!(
+            futures.into_iter().all(|future| verdict(future.wait()) == Err((ErrorKind::Io, Outcome::MaybeApplied)))
+        );
         assert_eq!(times_of(world, Write).iter().filter(|at| **at >= began).count(), ALONE + 1);
     });
 }
@@ -223,11 +236,11 @@ fn writes_without_a_response_are_in_doubt_and_not_sent_again() {
 #[test]
 fn a_batch_has_one_receipt_and_its_lost_response_is_rebuilt() {
     on_cluster(|world| {
-        let client = client(world, &[1, 2], |config| config.receipts("r/"));
+        let client = client(world, &[1, 2], |config| config.set("receipts", "r/"));
         let (began, futures) = (now(), puts(&client, None, "k", 30));
         let _deaf = Condition::OneWay { from: network::Host::Member(1), to: CLIENT }.impose();
-        for (number, future) in futures.iter().enumerate() {
-            let revision = future.finish_kv().expect("a put").revision;
+        for (number, future) in futures.into_iter().enumerate() {
+            let revision = future.wait().expect("a put").header.revision;
             let stored = world.etcd.store().get(format!("k{number}").as_bytes(), i64::MAX).cloned().expect("the key");
             assert_eq!((stored.version, stored.mod_revision), (1, revision));
         }
@@ -260,7 +273,8 @@ fn an_etcd_that_a_cancelled_transaction_can_crash_gets_no_transaction_of_gets() 
             let client = client_of(world, &[1]);
             treat(world, |_, _| ServeAfter(ms(1)));
             succeed(gets(&client, None, 20));
-            assert_eq!(client.kv().get_many(&["a", "b"], &KvGet::default()).expect("both").1, [None, None]);
+            let found = client.kv().get_many(["a", "b"]).wait().expect("both").kvs;
+            assert!(matches!(found[..], [None, None]), "{found:?}");
             assert_eq!(!batches_since(world, ms(0)).is_empty(), is_combined, "{version:?}");
         });
     }
@@ -275,7 +289,7 @@ fn a_get_of_many_keys_shows_one_revision_and_begins_again_after_a_compaction() {
     for compacts in [false, true] {
         on_cluster(move |world| {
             let (client, keys, etcd) = (client_of(world, &[1]), many_keys(), world.etcd.clone());
-            let before = client.kv().put_many(&keys, &["old"; 300], &KvPut::default()).expect("all puts").revision;
+            let before = client.kv().put_many(keys.iter().map(|key| (key, "old"))).wait().expect("all puts").revision;
             treat_at(world, &[1], Read, ServeAfter(ms(10)));
             machine::spawn(async move {
                 machine::sleep(ms(15)).await;
@@ -284,9 +298,9 @@ fn a_get_of_many_keys_shows_one_revision_and_begins_again_after_a_compaction() {
                     etcd.commit(|_| Command::Compact(before + 1)).await;
                 }
             });
-            let (revision, found) = client.kv().get_many(&keys, &KvGet::default()).expect("all gets");
-            let last = &found[299].as_ref().expect("the key").value[..];
-            assert_eq!((revision, last), if compacts { (before + 1, &b"new"[..]) } else { (before, &b"old"[..]) });
+            let found = client.kv().get_many(&keys).wait().expect("all gets");
+            let last = found.kvs[299].as_ref().expect("the key").value_text();
+            assert_eq!((found.header.revision, last), if compacts { (before + 1, "new") } else { (before, "old") });
         });
     }
 }
@@ -296,18 +310,18 @@ fn each_request_of_many_keys_gets_the_request_timeout() {
     on_cluster(|world| {
         let (client, keys) = (client_of(world, &[1]), many_keys());
         treat_at(world, &[1], Write, ServeAfter(ms(3000)));
-        client.kv().put_many_async(&keys, &keys).finish_kv().expect("all puts");
+        client.kv().put_many(keys.iter().zip(&keys)).start().wait().expect("all puts");
         assert_eq!(now(), ms(9000));
-        let failure = client.kv_with(Some(&Context::with_timeout_ms(4000))).put_many(&keys, &keys, &KvPut::default());
+        let failure = client.kv().put_many(keys.iter().zip(&keys)).timeout(ms(4000)).wait();
         let failure = failure.expect_err("too late");
-        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_MAYBE_APPLIED));
-        assert_eq!(failure.written, (128, 128));
+        assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::DeadlineExceeded, Outcome::MaybeApplied));
+        assert_eq!((failure.written_count(), failure.maybe_written_count()), (128, 128));
 
         treat_at(world, &[1], Write, Refuse(Refusal::LEASE_NOT_FOUND));
-        let failure = client.kv().put_many(&keys, &keys, &KvPut::default()).expect_err("refused");
+        let failure = client.kv().put_many(keys.iter().zip(&keys)).wait().expect_err("refused");
         assert_eq!(
-            (failure.api_code, failure.outcome, failure.written),
-            (ETCD_API_LEASE_NOT_FOUND, ETCD_NOT_APPLIED, (0, 0))
+            (failure.api_code(), failure.outcome(), (failure.written_count(), failure.maybe_written_count())),
+            (Some(ApiCode::LEASE_NOT_FOUND), Outcome::NotApplied, (0, 0))
         );
     });
 }

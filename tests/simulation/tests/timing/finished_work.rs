@@ -3,6 +3,7 @@
 use std::rc::Rc;
 use std::time::Duration;
 
+use etcd_client::Client;
 use etcd_test_checker::Seeded;
 use etcd_test_checker::shared_keys::Call;
 use etcd_test_load::shared_keys::{Recorder, Role, Stage, Worker};
@@ -37,7 +38,7 @@ impl Stage for Healthy {
 fn check(producing: Role, finishing: Option<Role>) {
     simulate(Setup { latency_us: 100, ..Setup::default() }, move |world| {
         let stage = Healthy { etcd: world.etcd.clone(), history: SharedKeys::default() };
-        let clients = [world.config().build(), world.config().build()];
+        let clients = [(); 2].map(|()| Client::new(world.config()).expect("a client"));
         let recorder = |number: usize| Recorder { stage: &stage, client: &clients[number], number };
         let mut producer = Worker::new(recorder(0), 0, Seeded::new(0));
         let mut finisher = Worker::new(recorder(1), 1, Seeded::new(1));

@@ -2,9 +2,8 @@
 
 use std::time::Duration;
 
-use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, KvGet};
+use etcd_client::{ApiCode, Client, Config, Context, ErrorKind, Outcome, Protocol};
+use etcd_test_clients::{ValueText, kinds};
 use etcd_test_simulation::etcd::Version;
 use etcd_test_simulation::machine::now;
 use etcd_test_simulation::network::{Condition, Host};
@@ -13,25 +12,26 @@ use etcd_test_simulation::world::{Setup, World, simulate};
 use crate::fixture::Asked::*;
 use crate::fixture::*;
 use crate::log::logging_client_of;
+use crate::scans::next_page;
 use crate::servers::make_stray;
 
 type Call = fn(&Client, Option<&Context>);
 
 fn detecting(config: Config) -> Config {
-    config.protocol(ETCD_PROTOCOL_AUTO)
+    config.protocol(Protocol::Auto)
 }
 
-fn cluster_id(world: &World) -> u64 {
-    let hexadecimal = as_other_client(world, |other| other.set("/k", "v").expect("a set").cluster_id);
-    u64::from_str_radix(&hexadecimal, 16).expect("an id")
+fn cluster_id(world: &World) -> String {
+    let response = as_other_client(world, |other| other.keys().set("/k", "v").wait().expect("a set"));
+    response.cluster_id().expect("an id").to_owned()
 }
 
 #[test]
 fn a_silent_member_holds_it_up_only_briefly() {
     let calls: [Call; 3] = [
-        |client, context| drop(client.kv_with(context).get("k").expect("a get")),
-        |client, context| drop(client.kv_with(context).put("k", "v").expect("a put")),
-        |client, _| client.kv().watch("k", &Default::default()).expect("a watcher").ready().map(drop).expect("ready"),
+        |client, context| drop(within(context, client.kv().get("k")).wait().expect("a get")),
+        |client, context| drop(within(context, client.kv().put("k", "v")).wait().expect("a put")),
+        |client, _| client.kv().watch("k").expect("a watcher").ready().wait().expect("ready"),
     ];
     for (call, outage) in calls.into_iter().flat_map(|call| [(call, Outage::Frozen), (call, Outage::Unreachable)]) {
         for (has_deadline, has_users, is_named) in [(true, false, false), (false, true, false), (false, false, true)] {
@@ -39,7 +39,11 @@ fn a_silent_member_holds_it_up_only_briefly() {
                 let id = cluster_id(world);
                 outage.strike(world, 1);
                 let client =
-                    client_with(world, &[1, 2, 0], |config| if is_named { config.cluster_id(id) } else { config });
+                    client_with(
+                        world,
+                        &[1, 2, 0],
+                        |config| if is_named { config.set("cluster_id", &id) } else { config },
+                    );
                 let (_, took) = timed(|| call(&client, (!has_deadline).then(Context::new).as_ref()));
                 assert!(took <= ms(400), "{took:?}: {outage:?}, {has_deadline}, {has_users}, {is_named}");
                 assert!(asked_for(world, Write).len() <= 1);
@@ -53,7 +57,7 @@ fn a_silent_member_holds_it_up_only_briefly() {
 fn the_keys_api_passes_a_silent_member_too() {
     on_cluster(|world| {
         Outage::Frozen.strike(world, 1);
-        assert_eq!(get(&client_with(world, &[1, 2, 0], detecting), 30_000).expect("a get").value(), "v");
+        assert_eq!(get(&client_with(world, &[1, 2, 0], detecting), 30_000).expect("a get").value_text(), "v");
         assert_eq!(now(), ms(250));
     });
 }
@@ -70,9 +74,9 @@ fn a_long_link_is_not_taken_for_silence() {
 #[test]
 fn a_stray_member_answers_no_read() {
     let reads: [fn(&Client) -> usize; 3] = [
-        |client| client.kv().get("/k").expect("a get").kvs.len(),
-        |client| client.kv().scan("/", &KvGet::prefix(), 0).expect("a scan").page().kvs.len(),
-        |client| usize::from(client.get("/k").is_ok()),
+        |client| client.kv().get("/k").wait().expect("a get").kvs.len(),
+        |client| next_page(&mut client.kv().scan("/", &by_prefix()).expect("a scan")).kvs.len(),
+        |client| usize::from(client.keys().get("/k").wait().is_ok()),
     ];
     for read in reads {
         on_cluster(move |world| {
@@ -87,16 +91,22 @@ fn a_stray_member_answers_no_read() {
 #[test]
 fn a_stray_member_that_alone_answers_gets_no_call() {
     for (outage, took) in [(Outage::Down, ms(0)), (Outage::Unreachable, ms(1000)), (Outage::Frozen, ms(1000))] {
-        for protocol in [ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V3] {
+        for protocol in [Protocol::Auto, Protocol::V3] {
             on_cluster(move |world| {
                 make_stray(world, 1);
                 [0, 2].into_iter().for_each(|member| outage.strike(world, member));
                 let client = client_with(world, &[1, 2, 0], |config| config.protocol(protocol));
-                let (failure, waited) = timed(|| client.set("/k", "default").expect_err("one of three"));
-                assert_eq!((failure.status, failure.outcome, waited), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED, took));
-                assert!(failure.list.len() == 3 && failure.message.contains("which has one member"), "{failure:?}");
-                client.kv().get("/k").expect_err("a read");
-                client.try_lock(None, "job", "", 3000).expect_err("a lock");
+                let (failure, waited) = timed(|| client.keys().set("/k", "default").wait().expect_err("one of three"));
+                assert_eq!(
+                    (failure.kind(), failure.outcome(), waited),
+                    (ErrorKind::Cluster, Outcome::NotApplied, took)
+                );
+                assert!(
+                    failure.list().len() == 3 && failure.to_string().contains("which has one member"),
+                    "{failure:?}"
+                );
+                client.kv().get("/k").wait().expect_err("a read");
+                client.lock_with("job", &lasting(ms(3000)).no_wait(true)).wait().expect_err("a lock");
                 assert!(asked(world).iter().all(|(.., asked)| *asked == OverV2), "{:?}", asked(world));
             });
         }
@@ -112,8 +122,8 @@ fn a_stray_member_loses_at_any_distance() {
                 [0, 2].map(|member| Condition::Delay { host: Host::Member(member), each_way: ms(each_way) }.impose());
             let client = client_with(world, &[1, 2, 0], detecting);
             let taken = (0..10)
-                .map(|_| client.create("/k", "second").expect_err("it is taken"))
-                .position(|failure| failure.api_code == 105);
+                .map(|_| client.keys().create("/k", "second").wait().expect_err("it is taken"))
+                .position(|failure| failure.api_code() == Some(ApiCode::NODE_EXIST));
             assert!(taken.is_some_and(|calls| calls == 0 || each_way > 75), "{taken:?} at {each_way}");
             assert!(asked_for(world, Write).iter().all(|(_, member)| *member != 1));
         });
@@ -125,8 +135,8 @@ fn a_short_header_timeout_does_not_shorten_the_wait_for_the_others() {
     on_cluster(|world| {
         make_stray(world, 1);
         let _far = Condition::Delay { host: Host::Member(0), each_way: ms(100) }.impose();
-        let client = client_with(world, &[0, 1], |config| config.header_timeout_ms(300));
-        client.kv().put("k", "v").expect("a put");
+        let client = client_with(world, &[0, 1], |config| config.set("header_timeout", "300ms"));
+        client.kv().put("k", "v").wait().expect("a put");
         assert!(asked_for(world, Write).iter().all(|(_, member)| *member == 0), "{:?}", asked(world));
     });
 }
@@ -136,9 +146,12 @@ fn a_client_that_keeps_to_v2_chooses_the_cluster_for_its_native_calls_too() {
     for members in [[0, 1, 2], [1, 2, 0], [2, 0, 1]] {
         simulate(Setup { version: Version::V3_5_5, ..Setup::default() }, move |world| {
             make_stray(world, 1);
-            let client = client_with(world, &members, |config| config.protocol(ETCD_PROTOCOL_V2));
-            assert_eq!(client.get("/k").expect_err("no member serves v2").statuses(), [ETCD_ERR_API_NOT_SERVED; 3]);
-            client.kv().put("k", "v").expect("a put");
+            let client = client_with(world, &members, |config| config.protocol(Protocol::V2));
+            assert_eq!(
+                kinds(&client.keys().get("/k").wait().expect_err("no member serves v2")),
+                [ErrorKind::ApiNotServed; 3]
+            );
+            client.kv().put("k", "v").wait().expect("a put");
             assert!(asked_for(world, Write).iter().all(|(_, member)| *member != 1), "{:?}", asked(world));
         });
     }
@@ -148,7 +161,7 @@ fn a_client_that_keeps_to_v2_chooses_the_cluster_for_its_native_calls_too() {
 fn one_real_member_in_reach_is_enough_after_a_second() {
     on_cluster(|world| {
         [1, 2].into_iter().for_each(|member| Outage::Unreachable.strike(world, member));
-        client_of(world, &[1, 2, 0]).kv().put("k", "v").expect("a put");
+        client_of(world, &[1, 2, 0]).kv().put("k", "v").wait().expect("a put");
         assert_eq!(asked_for(world, Write), [(ms(1000), 0)]);
     });
 }
@@ -159,7 +172,7 @@ fn the_survey_outlasts_calls_that_are_shorter() {
         let _far = Condition::Delay { host: CLIENT, each_way: ms(50) }.impose();
         let client = client_with(world, &[0], detecting);
         let failure = get(&client, 150).expect_err("too short for the survey");
-        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_NOT_APPLIED));
+        assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::DeadlineExceeded, Outcome::NotApplied));
         assert!((0..4).any(|_| get(&client, 150).is_ok()));
     });
 }
@@ -168,9 +181,9 @@ fn the_survey_outlasts_calls_that_are_shorter() {
 fn a_write_finds_the_real_cluster_after_a_stray_member_has_listed_itself() {
     on_cluster(|world| {
         let client =
-            client_that_met_only_a_stray(world, |client| drop(client.members_list(None).expect("the members")));
-        client.kv().put("/k", "new").expect("a put");
-        assert_eq!(client_of(world, &[0]).get("/k").expect("a get").value(), "new");
+            client_that_met_only_a_stray(world, |client| drop(client.members().list().wait().expect("the members")));
+        client.kv().put("/k", "new").wait().expect("a put");
+        assert_eq!(client_of(world, &[0]).keys().get("/k").wait().expect("a get").value_text(), "new");
     });
 }
 
@@ -180,10 +193,10 @@ fn it_does_so_also_if_the_protocol_is_open() {
         make_stray(world, 1);
         let client = client_with(world, &[1, 2, 0], detecting);
         let cuts = [0, 2].map(|member| Condition::OneWay { from: CLIENT, to: Host::Member(member) }.impose());
-        client.members_list(None).expect("the members");
+        client.members().list().wait().expect("the members");
         cuts.into_iter().for_each(|cut| cut.lift());
-        client.kv().put("/k", "new").expect("a put");
-        assert_eq!(client_of(world, &[0]).get("/k").expect("a get").value(), "new");
+        client.kv().put("/k", "new").wait().expect("a put");
+        assert_eq!(client_of(world, &[0]).keys().get("/k").wait().expect("a get").value_text(), "new");
     });
 }
 
@@ -229,10 +242,15 @@ fn the_survey_costs_one_round_trip_and_waits_only_for_a_member_that_could_change
 
 #[test]
 fn the_keys_api_starts_on_v3_in_six_round_trips_and_one_more_for_a_write() {
-    let set: fn(&Client) = |client| drop(client.set("/new", "v").expect("a set"));
+    let set: fn(&Client) = |client| drop(client.keys().set("/new", "v").wait().expect("a set"));
     let reads: [fn(&Client); 2] = [
-        |client| drop(client.get("/k").expect("a get")),
-        |client| assert_eq!(client.get("/missing").expect_err("no key").api_code, 100),
+        |client| drop(client.keys().get("/k").wait().expect("a get")),
+        |client| {
+            assert_eq!(
+                client.keys().get("/missing").wait().expect_err("no key").api_code(),
+                Some(ApiCode::KEY_NOT_FOUND)
+            )
+        },
     ];
     let reads = reads.into_iter().flat_map(|read| [(read, &[0][..], 6), (read, &[0, 1, 2], 6)]);
     for (call, members, round_trips) in reads.chain([(set, &[0][..], 7), (set, &[0, 1, 2], 7)]) {
@@ -249,9 +267,9 @@ fn the_keys_api_starts_on_v3_in_six_round_trips_and_one_more_for_a_write() {
 fn an_outage_of_v3_is_not_reported_as_a_missing_v2() {
     simulate(Setup { has_users: true, ..Setup::default() }, |world| {
         [1, 2].into_iter().for_each(|member| Outage::Down.strike(world, member));
-        let client = client_with(world, &[0, 1, 2], |config| detecting(config).header_timeout_ms(1000));
-        let failure = client.set("/foo", "bar").expect_err("no quorum");
-        assert_eq!((failure.status, failure.statuses().len()), (ETCD_ERR_CLUSTER, 3), "{failure:?}");
-        assert!(!failure.message.contains("v2"), "{failure:?}");
+        let client = client_with(world, &[0, 1, 2], |config| detecting(config).set("header_timeout", "1s"));
+        let failure = client.keys().set("/foo", "bar").wait().expect_err("no quorum");
+        assert_eq!((failure.kind(), kinds(&failure).len()), (ErrorKind::Cluster, 3), "{failure:?}");
+        assert!(!failure.to_string().contains("v2"), "{failure:?}");
     });
 }

@@ -1,8 +1,12 @@
-//! Clients that ask members in a known order, ways to break a member, and the list of what the members were asked.
+//! Clients that ask members in a known order, ways to break a member and to read results, and what members were asked.
 
 use std::time::Duration;
 
-use etcd_test_harness::{Client, Config, Context, Failure, Get, Response, Set};
+use etcd_client::coordination::LockOptions;
+use etcd_client::keys::{PrevExist, Response, SetOptions};
+use etcd_client::kv::{self, Batch, Event};
+use etcd_client::{Call, Client, Config, Context, Error, ErrorKind, Outcome, Output, Pending};
+use etcd_test_clients::text;
 use etcd_test_simulation::etcd::messages::watch_request::RequestUnion;
 use etcd_test_simulation::etcd::messages::{RangeRequest, TxnRequest, WatchRequest, request_op};
 use etcd_test_simulation::etcd::{Request, Treatment};
@@ -11,15 +15,13 @@ use etcd_test_simulation::network::{self, Condition, Host};
 use etcd_test_simulation::world::{Setup, World, simulate};
 use prost::Message;
 
+pub use etcd_test_clients::ms;
+
 /// The client under test.
 pub const CLIENT: Host = Host::Client(0);
 
 /// The revision at which `/k` is first written.
 pub const FIRST: u64 = 2;
-
-pub fn ms(count: u64) -> Duration {
-    Duration::from_millis(count)
-}
 
 /// Runs a test on three members that have the key `/k`. Member 0 leads, so the others can fail without an election.
 #[track_caller]
@@ -33,18 +35,20 @@ pub fn on_cluster(test: impl FnOnce(&World) + 'static) {
 /// Another client, whose requests are neither listed nor treated, does something at member 0.
 pub fn as_other_client<T: 'static>(world: &World, act: impl FnOnce(&Client) -> T + 'static) -> T {
     let config = world.config_for(&world.endpoints[..1]);
-    World::start_process(1).spawn_thread(move || act(&config.build())).join()
+    // The body of a simulated thread may capture only a kilobyte, and the configuration takes much of that.
+    let act = Box::new(act);
+    World::start_process(1).spawn_thread(move || act(&Client::new(config).expect("a client"))).join()
 }
 
 /// Another client sets `/k`. Returns the revision.
 pub fn write(world: &World, value: &str) -> u64 {
     let value = value.to_owned();
-    index(as_other_client(world, move |client| client.set("/k", &value)))
+    index(as_other_client(world, move |client| client.keys().set("/k", &value).wait()))
 }
 
 #[track_caller]
-pub fn index(response: Result<Response, Failure>) -> u64 {
-    response.expect("a response").node.expect("a node").modified_index
+pub fn index(response: Result<Response, Error>) -> u64 {
+    response.expect("a response").node().expect("a node").modified_index()
 }
 
 /// A client that asks these members in this order.
@@ -55,7 +59,7 @@ pub fn client_of(world: &World, members: &[usize]) -> Client {
 /// Like `client_of`, but the first member has answered it before. It has no connection.
 pub fn familiar_client_of(world: &World, members: &[usize]) -> Client {
     let client = client_of(world, members);
-    client.kv().delete("absent").expect("a write that changes nothing");
+    client.kv().delete("absent").wait().expect("a write that changes nothing");
     network::reset_connections(CLIENT);
     world.etcd.forget_requests();
     client
@@ -65,20 +69,112 @@ pub fn client_with(world: &World, members: &[usize], configure: impl Fn(Config) 
     let endpoints: Vec<_> = members.iter().map(|member| world.endpoints[*member].clone()).collect();
     // A client shuffles its endpoints.
     loop {
-        let client = configure(world.config_for(&endpoints)).build();
-        if client.endpoints() == endpoints {
+        let client = Client::new(configure(world.config_for(&endpoints))).expect("a client");
+        if client.endpoints().expect("the endpoints") == endpoints {
             return client;
         }
     }
 }
 
-pub fn get(client: &Client, timeout_ms: i64) -> Result<Response, Failure> {
-    client.get_with(Some(&Context::with_timeout_ms(timeout_ms)), "/k", &Get::default())
+pub fn get(client: &Client, timeout_ms: u64) -> Result<Response, Error> {
+    client.keys().get("/k").timeout(ms(timeout_ms)).wait()
 }
 
 /// A write that must not be sent twice.
-pub fn update(client: &Client, context: &Context) -> Result<Response, Failure> {
-    client.set_with(Some(context), "/k", "new", &Set { prev_exist: 1, ..Set::default() })
+pub fn update(client: &Client, context: &Context) -> Result<Response, Error> {
+    client.keys().set_with("/k", "new", &SetOptions::new().prev_exist(PrevExist::Exist)).context(context).wait()
+}
+
+/// For a lock with a session of its own.
+pub fn lasting(ttl: Duration) -> LockOptions {
+    LockOptions::new().ttl(ttl)
+}
+
+pub fn by_prefix() -> kv::GetOptions {
+    kv::GetOptions::new().prefix(true)
+}
+
+pub fn prefix_with_state() -> kv::WatchOptions {
+    kv::WatchOptions::new().prefix(true).state(true)
+}
+
+/// A context with the default request timeout, so that a call can be cancelled and still has its usual deadline.
+pub fn cancellable() -> Context {
+    Context::with_timeout(ms(5000))
+}
+
+/// Without a context, the call has the request timeout.
+pub fn within<T: Output>(context: Option<&Context>, call: Call<T>) -> Call<T> {
+    match context {
+        Some(context) => call.context(context),
+        None => call,
+    }
+}
+
+#[track_caller]
+pub fn succeed<T: Output>(calls: impl IntoIterator<Item = Pending<T>>) {
+    for call in calls {
+        call.wait().expect("a response");
+    }
+}
+
+/// Returns `None` if the call is still running after this time.
+pub fn result_within<T: Output>(call: &mut Pending<T>, limit: Duration) -> Option<Result<T, Error>> {
+    machine::block_on(machine::timeout(limit, call))
+}
+
+/// The result of a call that must have ended.
+#[track_caller]
+pub fn result_now<T: Output>(call: &mut Pending<T>) -> Result<T, Error> {
+    result_within(call, Duration::ZERO).expect("a call that has ended")
+}
+
+pub fn error_kind<T>(result: Result<T, Error>) -> Option<ErrorKind> {
+    result.err().map(|error| error.kind())
+}
+
+/// Why a write has failed, and whether it was applied all the same.
+pub fn verdict<T>(result: Result<T, Error>) -> Result<(), (ErrorKind, Outcome)> {
+    result.map(drop).map_err(|error| (error.kind(), error.outcome()))
+}
+
+#[track_caller]
+pub fn lease_of(client: &Client, key: &str) -> i64 {
+    client.kv().get(key).wait().expect("a get").kvs[0].lease().expect("a lease")
+}
+
+/// The key of the response's node.
+#[track_caller]
+pub fn key_of(response: &Response) -> String {
+    text(response.node().expect("a node").key())
+}
+
+/// The next result within a minute that is not an outage.
+pub fn next_result(watcher: &mut kv::Watcher) -> Result<Batch, Error> {
+    let context = Context::with_timeout(ms(60_000));
+    loop {
+        match watcher.next().context(&context).wait() {
+            Err(error) if error.kind() == ErrorKind::Cluster => {}
+            result => return result,
+        }
+    }
+}
+
+#[track_caller]
+pub fn next_batch(watcher: &mut kv::Watcher) -> Batch {
+    let batch = next_result(watcher).expect("a batch");
+    assert!(batch.is_state || !batch.events.is_empty(), "only a state can be empty");
+    batch
+}
+
+/// The events of the next batches, until there are at least `count`.
+#[track_caller]
+pub fn next_events(watcher: &mut kv::Watcher, count: usize) -> Vec<Event> {
+    let mut events = Vec::new();
+    while events.len() < count {
+        events.extend(next_batch(watcher).events);
+    }
+    events
 }
 
 pub fn sleep_until(at: Duration) {
@@ -217,7 +313,7 @@ pub fn times_of(world: &World, kind: Asked) -> Vec<Duration> {
 
 /// Another client compacts the history.
 pub fn compact(world: &World, revision: i64) {
-    as_other_client(world, move |client| client.kv().compact(revision, true).expect("a compaction"));
+    as_other_client(world, move |client| client.kv().compact_physically(revision).wait().expect("a compaction"));
 }
 
 /// Waits for the client's next watch from revision `start`. Compacts once its member has sent the history, which takes

@@ -2,8 +2,9 @@
 
 use std::time::Duration;
 
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, KvGet, KvResult};
+use etcd_client::kv::{GetOptions, GetResponse};
+use etcd_client::{Client, Error, ErrorKind};
+use etcd_test_clients::kinds;
 use etcd_test_simulation::etcd::Refusal;
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::front::Front;
@@ -49,12 +50,13 @@ fn calls_that_are_cancelled_again_and_again_leave_a_silent_endpoint_after_a_seco
         treat_at(world, &[0], Read, Ignore);
         let client = client_of(world, &[0, 1]);
         for _ in 0..4 {
-            let call = client.get_async("/k");
+            let context = cancellable();
+            let call = client.keys().get("/k").context(&context).start();
             sleep(ms(250));
-            call.cancel();
-            assert_eq!(call.finish().expect_err("silent").status, ETCD_ERR_CANCELED);
+            context.cancel();
+            assert_eq!(call.wait().expect_err("silent").kind(), ErrorKind::Canceled);
         }
-        client.get("/k").expect("the other endpoint");
+        client.keys().get("/k").wait().expect("the other endpoint");
         assert_eq!(asked_for(world, Read), [(ms(0), 0), (ms(250), 0), (ms(500), 0), (ms(750), 0), (ms(1000), 1)]);
     });
 }
@@ -64,24 +66,24 @@ fn advertised_endpoints_that_cannot_be_reached_cost_one_sync_two_seconds_and_lat
     simulate(Setup { front: Front::Balancer, ..Setup::default() }, |world| {
         write(world, "v");
         (0..3).for_each(|member| Outage::Unreachable.strike(world, member));
-        let client = world.config().build();
-        client.sync().expect("a sync");
-        assert_eq!((now(), client.endpoints().len()), (ms(2000), 4));
-        client.get("/k").expect("the configured endpoint answers");
-        client.sync().expect("nothing has changed");
-        client.get("/k").expect("the pin is where it was");
+        let client = Client::new(world.config()).expect("a client");
+        client.sync().wait().expect("a sync");
+        assert_eq!((now(), client.endpoints().expect("the endpoints").len()), (ms(2000), 4));
+        client.keys().get("/k").wait().expect("the configured endpoint answers");
+        client.sync().wait().expect("nothing has changed");
+        client.keys().get("/k").wait().expect("the pin is where it was");
         assert_eq!(now(), ms(2000));
     });
 }
 
 /// A client that reads only from members that have shown their majority within the last 3 seconds.
 fn careful(world: &World, members: &[usize]) -> Client {
-    client_with(world, members, |config| config.refuse_isolated(true).request_timeout_ms(2000))
+    client_with(world, members, |config| config.set("refuse_isolated", "true").request_timeout(ms(2000)))
 }
 
 /// A read that the member answers from what it has.
-fn read(client: &Client) -> KvResult {
-    client.kv().get_with("k", &KvGet { serializable: true, ..KvGet::default() })
+fn read(client: &Client) -> Result<GetResponse, Error> {
+    client.kv().get_with("k", &GetOptions::new().serializable(true)).wait()
 }
 
 fn cut_off_member_0(world: &World) {
@@ -98,8 +100,8 @@ fn a_member_that_is_cut_off_is_believed_until_its_last_proof_is_three_seconds_ol
         read(&client).expect("the proof still holds");
         sleep_until(ms(3000));
         let failure = read(&client).expect_err("it may be old");
-        assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_NO_LEADER]));
-        assert!(failure.message.contains("cannot show that it belongs to the majority"), "{failure:?}");
+        assert_eq!((failure.kind(), kinds(&failure)), (ErrorKind::Cluster, vec![ErrorKind::NoLeader]));
+        assert!(failure.to_string().contains("cannot show that it belongs to the majority"), "{failure:?}");
         let expected = [(ms(0), 0, QuorumCheck), (ms(0), 0, Read), (ms(2999), 0, Read), (ms(3000), 0, QuorumCheck)];
         assert_eq!(asked(world), expected);
     });
@@ -146,9 +148,9 @@ fn gets_of_a_member_that_cannot_show_its_majority_end_before_their_deadline_and_
         let client = careful(world, &[0]);
         for _ in 0..2 {
             let failure = read(&client).expect_err("it may be old");
-            let told = (now(), failure.status, failure.statuses());
-            assert_eq!(told, (ms(800), ETCD_ERR_CLUSTER, vec![ETCD_ERR_NO_LEADER]));
-            assert!(failure.message.contains("cannot show that it belongs to the majority"), "{failure:?}");
+            let told = (now(), failure.kind(), kinds(&failure));
+            assert_eq!(told, (ms(800), ErrorKind::Cluster, vec![ErrorKind::NoLeader]));
+            assert!(failure.to_string().contains("cannot show that it belongs to the majority"), "{failure:?}");
         }
         assert_eq!(asked(world), [(ms(0), 0, QuorumCheck)]);
     });

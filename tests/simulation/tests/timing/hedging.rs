@@ -2,9 +2,8 @@
 
 use std::time::Duration;
 
-use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V3};
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Context, Get};
+use etcd_client::{Context, ErrorKind, Outcome, Protocol};
+use etcd_test_clients::{ValueText, kinds};
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::machine::{self, Process, now};
 use etcd_test_simulation::network::{Condition, Host};
@@ -46,9 +45,9 @@ fn whoever_was_overtaken_is_listed_once_by_its_endpoint() {
         let failure = get(&client_of(world, &[0, 1]), 1200).expect_err("both are silent");
         // The spare share goes to the first again.
         assert_eq!(asked(world), [(ms(0), 0, Read), (ms(400), 1, Read), (ms(800), 0, Read)]);
-        assert_eq!((now(), failure.status), (ms(1200), ETCD_ERR_DEADLINE_EXCEEDED));
-        assert_eq!(failure.statuses(), [ETCD_ERR_TIMEOUT; 2]);
-        let listed: Vec<_> = failure.list.into_iter().filter_map(|entry| entry.endpoint).collect();
+        assert_eq!((now(), failure.kind()), (ms(1200), ErrorKind::DeadlineExceeded));
+        assert_eq!(kinds(&failure), [ErrorKind::Timeout; 2]);
+        let listed: Vec<_> = failure.list().filter_map(|entry| entry.endpoint().map(str::to_owned)).collect();
         assert_eq!(listed, world.endpoints[..2]);
     });
 }
@@ -62,9 +61,9 @@ fn a_large_answer_is_asked_for_again_only_if_it_trickles() {
             write(world, &value);
             let _slow = Condition::Rate { host: Host::Member(1), bytes_per_second: kib_per_second << 10 }.impose();
             let client = client_of(world, &[1, 2]);
-            client.kv().delete("absent").expect("the survey");
+            client.kv().delete("absent").wait().expect("the survey");
             let began = now();
-            assert!(get(&client, 60_000).expect("the large answer").value() == value);
+            assert!(get(&client, 60_000).expect("the large answer").value_text() == value);
             let reads: Vec<_> = asked_for(world, Read).into_iter().map(|(at, member)| (at - began, member)).collect();
             assert_eq!(reads[1..], others, "{kib_per_second} KiB/s");
         });
@@ -77,9 +76,9 @@ fn without_a_deadline_a_read_gives_a_frozen_endpoint_up() {
     on_cluster(|world| {
         Outage::Frozen.strike(world, 0);
         let client = client_of(world, &[0]);
-        let failure = client.get_with(Some(&Context::new()), "/k", &Get::default()).expect_err("frozen");
+        let failure = client.keys().get("/k").context(&Context::new()).wait().expect_err("frozen");
 
-        assert_eq!((now(), failure.status, failure.statuses()), (ms(7000), ETCD_ERR_CLUSTER, vec![ETCD_ERR_TIMEOUT]));
+        assert_eq!((now(), failure.kind(), kinds(&failure)), (ms(7000), ErrorKind::Cluster, vec![ErrorKind::Timeout]));
     });
 }
 
@@ -90,9 +89,9 @@ fn members_that_are_down_or_silent_do_not_keep_a_client_from_v3() {
         for members in [[1, 2], [2, 1]] {
             on_cluster(move |world| {
                 outage.strike(world, 1);
-                let client = client_with(world, &members, |config| config.protocol(ETCD_PROTOCOL_AUTO));
-                assert_eq!(get(&client, 6000).expect("an answer").value(), "v");
-                assert_eq!((client.protocol(), now()), (ETCD_PROTOCOL_V3, expected), "{outage:?} in {members:?}");
+                let client = client_with(world, &members, |config| config.protocol(Protocol::Auto));
+                assert_eq!(get(&client, 6000).expect("an answer").value_text(), "v");
+                assert_eq!((client.protocol(), now()), (Protocol::V3, expected), "{outage:?} in {members:?}");
             });
         }
     }
@@ -102,9 +101,9 @@ fn members_that_are_down_or_silent_do_not_keep_a_client_from_v3() {
 fn an_outage_ends_with_a_cluster_error_although_header_timeouts_earn_another_try() {
     for (deadline_ms, tries) in [(5000, 4), (20_000, 6)] {
         on_cluster(move |world| {
-            let client = client_with(world, &[0, 1, 2], |config| config.header_timeout_ms(1000));
+            let client = client_with(world, &[0, 1, 2], |config| config.set("header_timeout", "1s"));
             treat(world, |_, asked| if asked == Read { Ignore } else { Serve });
-            assert_eq!(get(&client, deadline_ms).expect_err("an outage").status, ETCD_ERR_CLUSTER, "{deadline_ms}");
+            assert_eq!(get(&client, deadline_ms).expect_err("an outage").kind(), ErrorKind::Cluster, "{deadline_ms}");
             assert_eq!(asked_for(world, Read).len(), tries, "{deadline_ms}");
         });
     }
@@ -133,7 +132,7 @@ fn a_call_whose_request_is_lost_goes_back_to_a_member_that_has_refused_it() {
         for back_at in [1500, 2500, 3500, 4000] {
             on_five_members(move |world| {
                 let client = client_of(world, &members);
-                client.kv().get("k").expect("a first call");
+                client.kv().get("k").wait().expect("a first call");
                 treat(world, |member, _| if member == 1 { Ignore } else { Serve });
                 Outage::Down.strike(world, 2);
                 Outage::Down.strike(world, 3);
@@ -153,7 +152,7 @@ fn a_write_that_cannot_be_sent_to_a_frozen_member_goes_back_to_one_that_has_refu
             Outage::Frozen.strike(world, 1);
             Outage::Down.strike(world, 2);
             restart_at(world, 2, ms(3000));
-            let result = update(&client, &Context::with_timeout_ms(5000));
+            let result = update(&client, &Context::with_timeout(ms(5000)));
             assert!(result.is_ok(), "{members:?}: {result:?}");
             assert_eq!(asked_for(world, Write).len(), 1);
         });
@@ -169,18 +168,22 @@ fn a_write_that_was_sent_late_does_not_go_back_to_another_member() {
         Outage::Frozen.strike(world, 1);
         Outage::Frozen.strike(world, 2);
         Outage::Down.strike(world, 3);
-        let creating = client.create_async_with(Some(&Context::with_timeout_ms(6000)), "/new", "v");
+        let creating = client.keys().create("/new", "v").timeout(ms(6000)).start();
         sleep_until(ms(2500));
         world.etcd.kill(1);
         world.etcd.process(1).resume();
         sleep_until(ms(4100));
         world.etcd.start_again(1);
-        client.set_async("/other", "v").finish().expect("the first member is back");
+        client.keys().set("/other", "v").start().wait().expect("the first member is back");
         world.etcd.forget_requests();
         world.etcd.process(2).resume();
 
-        let failure = creating.failure();
-        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_MAYBE_APPLIED), "{failure:?}");
+        let failure = creating.wait().expect_err("a failure");
+        assert_eq!(
+            (failure.kind(), failure.outcome()),
+            (ErrorKind::DeadlineExceeded, Outcome::MaybeApplied),
+            "{failure:?}"
+        );
         assert_eq!(asked_for(world, Write), [(ms(4200), 2)]);
     });
 }

@@ -2,10 +2,11 @@
 
 use std::cell::Cell;
 use std::rc::Rc;
+use std::time::Duration;
 
-use etcd_test_harness::capi::keys::options::ETCD_PREV_EXIST;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Context, Failure, KvGet, Response, Set};
+use etcd_client::keys::{CreateInOrderOptions, PrevExist, Response, SetOptions};
+use etcd_client::{ApiCode, Client, Context, Error, ErrorKind, Outcome};
+use etcd_test_clients::ValueText;
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::machine::{Process, now};
 use etcd_test_simulation::network::Condition;
@@ -13,22 +14,22 @@ use etcd_test_simulation::world::{World, sleep};
 
 use crate::fixture::*;
 
-fn ttl(seconds: i64) -> Set<'static> {
-    Set { ttl_ms: Some(1000 * seconds), ..Set::default() }
+fn ttl(seconds: u64) -> SetOptions {
+    SetOptions::new().ttl(Duration::from_secs(seconds))
 }
 
 /// Makes `/d` with a plain child.
-fn register(client: &Client, seconds: i64) {
-    client.set_with(None, "/d", "", &Set { dir: true, ..ttl(seconds) }).expect("a directory");
-    client.set("/d/host", "v").expect("a set");
+fn register(client: &Client, seconds: u64) {
+    client.keys().set_with("/d", "", &ttl(seconds).dir(true)).wait().expect("a directory");
+    client.keys().set("/d/host", "v").wait().expect("a set");
 }
 
-fn refresh(client: &Client, seconds: i64) -> Result<Response, Failure> {
-    client.set_with(None, "/d", "", &Set { refresh: true, prev_exist: ETCD_PREV_EXIST, ..ttl(seconds) })
+fn refresh(client: &Client, seconds: u64) -> Result<Response, Error> {
+    client.keys().set_with("/d", "", &ttl(seconds).refresh(true).prev_exist(PrevExist::Exist)).wait()
 }
 
 fn keys(world: &World) -> usize {
-    as_other_client(world, |other| other.kv().get_with("/d/", &KvGet::prefix()).expect("a get").keys().len())
+    as_other_client(world, |other| other.kv().get_with("/d/", &by_prefix()).wait().expect("a get").kvs.len())
 }
 
 /// The whole tree is there shortly before this time from now, and nothing of it shortly after.
@@ -60,8 +61,11 @@ fn refreshes_keep_it_and_write_nothing() {
             for _ in 0..6 {
                 sleep(ms(500 * granted));
                 let response = refresh(&client, requested).expect("a refresh");
-                assert_eq!(response.node.expect("a node").ttl.unsigned_abs(), granted);
-                assert!(response.prev_node.expect("a node").ttl.unsigned_abs() <= granted / 2 + 1);
+                assert_eq!(response.node().expect("a node").ttl_seconds().expect("a TTL").unsigned_abs(), granted);
+                assert!(
+                    response.prev_node().expect("a node").ttl_seconds().expect("a TTL").unsigned_abs()
+                        <= granted / 2 + 1
+                );
             }
             assert_eq!(world.etcd.store().revision, revision);
             assert_ends_in(world, granted);
@@ -78,11 +82,14 @@ fn a_child_renews_its_directory_only_if_it_would_outlast_it() {
                 register(&client, 10);
                 sleep(ms(6000));
                 let written = match is_append {
-                    true => client.create_in_order("/d", "v", Some(1000 * child_seconds)),
-                    false => client.set_with(None, "/d/own", "v", &ttl(child_seconds)),
+                    true => client
+                        .keys()
+                        .create_in_order_with("/d", "v", &CreateInOrderOptions::new().ttl(ms(1000 * child_seconds)))
+                        .wait(),
+                    false => client.keys().set_with("/d/own", "v", &ttl(child_seconds)).wait(),
                 };
-                let key = written.expect("a write").node.expect("a node").key;
-                client.delete(&key).expect("a delete");
+                let key = key_of(&written.expect("a write"));
+                client.keys().delete(&key).wait().expect("a delete");
                 assert_ends_in(world, ends_in);
             });
         }
@@ -95,8 +102,8 @@ fn a_child_whose_ttl_etcd_has_raised_to_its_minimum_renews_by_that() {
         let client = client_of(world, &[0]);
         register(&client, 10);
         sleep(ms(8900));
-        client.set_with(None, "/d/own", "v", &ttl(1)).expect("a set");
-        client.delete("/d/own").expect("a delete");
+        client.keys().set_with("/d/own", "v", &ttl(1)).wait().expect("a set");
+        client.keys().delete("/d/own").wait().expect("a delete");
         assert_ends_in(world, 10);
     });
 }
@@ -106,13 +113,16 @@ fn a_refused_call_renews_nothing() {
     on_cluster(|world| {
         let client = client_of(world, &[0]);
         register(&client, 10);
-        client.set_with(None, "/d/own", "v", &ttl(8)).expect("a set");
+        client.keys().set_with("/d/own", "v", &ttl(8)).wait().expect("a set");
         sleep(ms(6000));
-        let swap = Set { prev_value: Some("other"), ..ttl(10) };
-        assert_eq!(client.set_with(None, "/d/host", "v", &swap).expect_err("no match").status, ETCD_ERR_API);
-        assert_eq!(client.set_with(None, "/d/new", "v", &ttl(11)).expect_err("too long").status, ETCD_ERR_UNSUPPORTED);
-        assert_eq!(refresh(&client, 7).expect_err("too short").status, ETCD_ERR_UNSUPPORTED);
-        client.delete("/d/own").expect("a delete");
+        let swap = ttl(10).prev_value("other");
+        assert_eq!(client.keys().set_with("/d/host", "v", &swap).wait().expect_err("no match").kind(), ErrorKind::Api);
+        assert_eq!(
+            client.keys().set_with("/d/new", "v", &ttl(11)).wait().expect_err("too long").kind(),
+            ErrorKind::Unsupported
+        );
+        assert_eq!(refresh(&client, 7).expect_err("too short").kind(), ErrorKind::Unsupported);
+        client.keys().delete("/d/own").wait().expect("a delete");
         assert_ends_in(world, 4);
     });
 }
@@ -122,19 +132,22 @@ fn refreshes_of_its_directory_keep_no_child_beyond_its_own_ttl() {
     on_cluster(|world| {
         let client = client_of(world, &[0]);
         register(&client, 6);
-        client.set_with(None, "/d/dead", "v", &ttl(6)).expect("a set");
+        client.keys().set_with("/d/dead", "v", &ttl(6)).wait().expect("a set");
         let revision = world.etcd.store().revision;
         for key in ["/d/new", "/d/host", "/d/dead"] {
-            let failure = client.set_with(None, key, "w", &ttl(7)).expect_err("too long");
-            assert_eq!((failure.status, failure.outcome), (ETCD_ERR_UNSUPPORTED, ETCD_NOT_APPLIED));
+            let failure = client.keys().set_with(key, "w", &ttl(7)).wait().expect_err("too long");
+            assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::Unsupported, Outcome::NotApplied));
         }
         assert_eq!(world.etcd.store().revision, revision);
         for _ in 0..7 {
             sleep(ms(1000));
             refresh(&client, 6).expect("a refresh");
         }
-        assert_eq!(client.get("/d/dead").expect_err("it has expired").api_code, ETCD_API_KEY_NOT_FOUND);
-        assert_eq!(client.get("/d/host").expect("it lasts").value(), "v");
+        assert_eq!(
+            client.keys().get("/d/dead").wait().expect_err("it has expired").api_code(),
+            Some(ApiCode::KEY_NOT_FOUND)
+        );
+        assert_eq!(client.keys().get("/d/host").wait().expect("it lasts").value_text(), "v");
     });
 }
 
@@ -143,15 +156,15 @@ fn a_write_inside_takes_one_more_round_trip_and_one_beside_it_none() {
     on_cluster(|world| {
         let client = client_of(world, &[0]);
         register(&client, 60);
-        client.set("/plain/a", "v").expect("a set");
+        client.keys().set("/plain/a", "v").wait().expect("a set");
         let _far = Condition::Delay { host: CLIENT, each_way: ms(5) }.impose();
         for (directory, expected) in [("/plain", ms(10)), ("/d", ms(20)), ("/plain", ms(10))] {
             let key = format!("{directory}/key");
-            assert_eq!(timed(|| client.create(&key, "v").expect("a create")).1, expected);
-            assert_eq!(timed(|| client.set(&key, "v").expect("a set")).1, expected);
-            assert_eq!(timed(|| client.update(&key, "v").expect("an update")).1, expected);
-            assert_eq!(timed(|| client.get(&key).expect("a get")).1, ms(10));
-            assert_eq!(timed(|| client.delete(&key).expect("a delete")).1, ms(10));
+            assert_eq!(timed(|| client.keys().create(&key, "v").wait().expect("a create")).1, expected);
+            assert_eq!(timed(|| client.keys().set(&key, "v").wait().expect("a set")).1, expected);
+            assert_eq!(timed(|| client.keys().update(&key, "v").wait().expect("an update")).1, expected);
+            assert_eq!(timed(|| client.keys().get(&key).wait().expect("a get")).1, ms(10));
+            assert_eq!(timed(|| client.keys().delete(&key).wait().expect("a delete")).1, ms(10));
         }
     });
 }
@@ -167,13 +180,13 @@ fn a_heartbeat_lasts_through_an_election_and_then_the_tree_goes() {
             }
             sleep(ms(1000));
             if let Err(failure) = refresh(&client, 5) {
-                assert!(second == 3 && failure.status != ETCD_ERR_API, "{failure:?}");
+                assert!(second == 3 && failure.kind() != ErrorKind::Api, "{failure:?}");
             }
         }
         sleep(ms(4999));
-        client.get("/d/host").expect("its whole TTL");
+        client.keys().get("/d/host").wait().expect("its whole TTL");
         sleep(ms(501));
-        assert_eq!(client.get("/d").expect_err("expired").api_code, ETCD_API_KEY_NOT_FOUND);
+        assert_eq!(client.keys().get("/d").wait().expect_err("expired").api_code(), Some(ApiCode::KEY_NOT_FOUND));
     });
 }
 
@@ -191,7 +204,7 @@ fn a_refresh_whose_renewal_is_unanswered_may_have_been_applied() {
             }
             Serve
         });
-        assert_eq!(refresh(&client, 60).expect_err("its member has died").outcome, ETCD_MAYBE_APPLIED);
+        assert_eq!(refresh(&client, 60).expect_err("its member has died").outcome(), Outcome::MaybeApplied);
     });
 }
 
@@ -205,25 +218,29 @@ fn a_change_that_keeps_losing_to_writers_is_not_applied() {
             let has_ended = is_over.clone();
             let config = world.config_for(&world.endpoints[..1]);
             let writer = World::start_process(1).spawn_thread(move || {
-                let writer = config.build();
+                let writer = Client::new(config).expect("a client");
                 while !has_ended.get() {
-                    writer.set("/d/host", "v").expect("a set");
+                    writer.keys().set("/d/host", "v").wait().expect("a set");
                     sleep(ms(10));
                 }
             });
             let _far = Condition::Delay { host: CLIENT, each_way: ms(15) }.impose();
             let began = now();
-            let context = if has_deadline { Context::with_timeout_ms(2000) } else { Context::new() };
-            let update = Set { prev_exist: ETCD_PREV_EXIST, ..ttl(900) };
-            let failure = client.set_with(Some(&context), "/d", "", &update).expect_err("a busy directory");
-            assert_eq!((failure.status, failure.outcome), (ETCD_ERR_TIMEOUT, ETCD_NOT_APPLIED), "{failure:?}");
+            let context = if has_deadline { Context::with_timeout(ms(2000)) } else { Context::new() };
+            let update = ttl(900).prev_exist(PrevExist::Exist);
+            let failure =
+                client.keys().set_with("/d", "", &update).context(&context).wait().expect_err("a busy directory");
+            assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::Timeout, Outcome::NotApplied), "{failure:?}");
             assert!(now() - began > ms(1500));
             is_over.set(true);
             writer.join();
-            assert!(client.get("/d").expect("a get").node.expect("a node").ttl <= 600);
+            assert!(
+                client.keys().get("/d").wait().expect("a get").node().expect("a node").ttl_seconds().expect("a TTL")
+                    <= 600
+            );
             // At half of a deadline the call makes a second attempt, and the leases of the loser are left to expire.
             if !has_deadline {
-                assert_eq!(client.lease_list(None).expect("the leases").len(), 1);
+                assert_eq!(client.leases().list().wait().expect("the leases").len(), 1);
             }
         });
     }

@@ -1,20 +1,19 @@
 //! The log tells each change of a state once, and messages tell the cause.
 
-use std::ffi::{CStr, c_char, c_void};
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
-use etcd_test_harness::capi::client::log::{ETCD_LOG_INFO, etcd_config_set_log};
-use etcd_test_harness::capi::status::ETCD_ERR_LEASE_LOST;
-use etcd_test_harness::{Client, Lock, Txn};
+use etcd_client::coordination::Lock;
+use etcd_client::kv::Txn;
+use etcd_client::{Client, ErrorKind, LogLevel};
+use etcd_test_clients::text;
 use etcd_test_simulation::etcd::USER;
 use etcd_test_simulation::network::{self, Host};
 use etcd_test_simulation::world::{Setup, World, simulate, sleep};
 
 use crate::fixture::*;
 
-type Lines = Mutex<Vec<String>>;
-
-const TTL_MS: i64 = 15_000;
+const TTL: Duration = ms(15_000);
 
 /// A client that asks the members in their order, and a function that takes what it has logged up to INFO.
 fn logging_client(world: &World) -> (Client, impl Fn() -> Vec<String>) {
@@ -22,17 +21,12 @@ fn logging_client(world: &World) -> (Client, impl Fn() -> Vec<String>) {
 }
 
 pub fn logging_client_of(world: &World, members: &[usize]) -> (Client, impl Fn() -> Vec<String> + use<>) {
-    unsafe extern "C" fn write(lines: *mut c_void, _: i32, message: *const c_char) {
-        // SAFETY: the user data are lines that are never freed, and the message is a C string.
-        let (lines, message) = unsafe { (&*lines.cast::<Lines>(), CStr::from_ptr(message)) };
-        lines.lock().expect("the lines").push(message.to_str().expect("UTF-8").to_owned());
-    }
-    let lines: &'static Lines = Box::leak(Box::default());
-    let user_data = std::ptr::from_ref(lines).cast_mut().cast();
-    // SAFETY: the configuration is alive.
-    let set_log = |config| unsafe { etcd_config_set_log(config, ETCD_LOG_INFO, Some(write), user_data, None) };
-    let client = client_with(world, members, |config| config.change(set_log));
-    (client, || std::mem::take(&mut *lines.lock().expect("the lines")))
+    let lines = Arc::new(Mutex::new(Vec::new()));
+    let client = client_with(world, members, |config| {
+        let lines = lines.clone();
+        config.log(LogLevel::Info, move |_, line| lines.lock().expect("the lines").push(line.to_owned()))
+    });
+    (client, move || std::mem::take(&mut *lines.lock().expect("the lines")))
 }
 
 /// Each text is in exactly one line.
@@ -44,10 +38,10 @@ fn assert_told_once(lines: &[String], texts: &[&str]) {
 }
 
 #[track_caller]
-fn why_lost(lock: &Lock) -> String {
-    let failure = lock.release(None).expect_err("a lost lock");
-    assert_eq!(failure.status, ETCD_ERR_LEASE_LOST);
-    failure.message
+fn why_lost(lock: Lock) -> String {
+    let failure = lock.release().wait().expect_err("a lost lock");
+    assert_eq!(failure.kind(), ErrorKind::LeaseLost);
+    failure.to_string()
 }
 
 #[test]
@@ -55,10 +49,10 @@ fn an_outage_of_27_seconds_is_told_in_at_most_12_lines() {
     for members in [1, 3] {
         simulate(Setup { members, ..Setup::default() }, move |world| {
             let (client, take_lines) = logging_client(world);
-            let mirror = client.kv().mirror("config/").expect("a mirror");
-            let registration = client.register("service/a", "1", TTL_MS).expect("a registration");
-            let lock = client.lock(None, "leader", "", TTL_MS).expect("a lock");
-            mirror.wait(None, 0).and(registration.wait(None)).expect("both are ready");
+            let mirror = client.mirror("config/").expect("a mirror");
+            let registration = client.register("service/a", "1", TTL).expect("a registration");
+            let lock = client.lock_with("leader", &lasting(TTL)).wait().expect("a lock");
+            mirror.wait_for(0).wait().and(registration.confirm().wait()).expect("both are ready");
             sleep(ms(3000));
             (0..members).for_each(|member| world.etcd.kill(member));
             sleep(ms(27_000));
@@ -85,7 +79,7 @@ fn an_outage_of_27_seconds_is_told_in_at_most_12_lines() {
                 "registration 'service/a' is in etcd again",
             ];
             assert_told_once(&after, &told);
-            assert!(why_lost(&lock).starts_with("no renewal of the lease was confirmed in time (etcd was unreachable"));
+            assert!(why_lost(lock).starts_with("no renewal of the lease was confirmed in time (etcd was unreachable"));
         });
     }
 }
@@ -97,7 +91,7 @@ fn a_rolling_restart_is_no_outage_of_the_cluster() {
         for member in [0, 1, 2] {
             world.etcd.kill(member);
             sleep(ms(5000));
-            client.kv().get("k").expect("another member");
+            client.kv().get("k").wait().expect("another member");
             world.etcd.start_again(member);
             sleep(ms(5000));
         }
@@ -110,31 +104,36 @@ fn a_rolling_restart_is_no_outage_of_the_cluster() {
 #[test]
 fn a_deleted_key_is_told_from_a_revoked_lease() {
     let causes = [(false, "the lock's key was deleted while its lease was alive"), (true, "the lease was revoked")];
-    for ((revokes, cause), is_shared) in causes.into_iter().flat_map(|cause| [(cause, false), (cause, true)]) {
-        // With a latency, the first release comes before the cause is known, and does not wait for it.
+    let cases = causes.into_iter().flat_map(|cause| [(cause, false), (cause, true)]);
+    for (((revokes, cause), is_shared), is_early) in cases.flat_map(|case| [(case, false), (case, true)]) {
+        // With a latency, an early release comes before the cause is known, and does not wait for it.
         simulate(Setup { latency_us: 5000, ..Setup::default() }, move |world| {
             let (client, take_lines) = logging_client(world);
-            let session = client.session(None, TTL_MS).expect("a session");
+            let session = client.session(TTL).wait().expect("a session");
             let lock =
-                if is_shared { session.acquire(None, "a\nb", "") } else { client.lock(None, "a\nb", "", TTL_MS) };
+                if is_shared { session.lock("a\nb").wait() } else { client.lock_with("a\nb", &lasting(TTL)).wait() };
             let lock = lock.expect("a lock");
-            let key = String::from_utf8(lock.key()).expect("UTF-8");
+            let key = text(lock.key());
             let lease = i64::from_str_radix(key.rsplit('/').next().expect("a suffix"), 16).expect("a lease");
             let config = world.config();
             let other = World::start_process(1).spawn_thread(move || {
-                let client = config.build();
-                if revokes { client.lease_revoke(None, lease) } else { client.kv().delete(key).map(drop) }
+                let client = Client::new(config).expect("a client");
+                if revokes { client.leases().revoke(lease).wait() } else { client.kv().delete(key).wait().map(drop) }
                     .expect("done");
             });
-            while lock.status() != ETCD_ERR_LEASE_LOST {
+            while error_kind(lock.check()) != Some(ErrorKind::LeaseLost) {
                 sleep(ms(1));
             }
-            let at_once = why_lost(&lock);
-            assert!(at_once.starts_with("the lock's key was deleted, or its lease has ended"), "{at_once}");
+            if is_early {
+                let message = why_lost(lock);
+                assert!(message.starts_with("the lock's key was deleted, or its lease has ended"), "{message}");
+                sleep(ms(10_000));
+            } else {
+                sleep(ms(10_000));
+                let message = why_lost(lock);
+                assert!(message.starts_with(cause), "{message}");
+            }
             other.join();
-            sleep(ms(10_000));
-            let message = why_lost(&lock);
-            assert!(message.starts_with(cause), "{message}");
             let lines = take_lines();
             assert_told_once(&lines, &[&format!(r"lock 'a\nb' is lost: {cause}")]);
             if revokes && is_shared {
@@ -149,9 +148,9 @@ fn a_deleted_key_is_told_from_a_revoked_lease() {
 fn a_registration_tells_that_it_has_put_back_its_key() {
     on_cluster(|world| {
         let (client, take_lines) = logging_client(world);
-        let registration = client.register("a", "1", TTL_MS).expect("a registration");
-        registration.wait(None).expect("registered");
-        as_other_client(world, |client| drop(client.kv().delete("a").expect("a delete")));
+        let registration = client.register("a", "1", TTL).expect("a registration");
+        registration.confirm().wait().expect("registered");
+        as_other_client(world, |client| drop(client.kv().delete("a").wait().expect("a delete")));
         sleep(ms(1000));
         assert_told_once(
             &take_lines(),
@@ -171,7 +170,7 @@ fn a_mirror_without_permission_says_so_once() {
     simulate(Setup { has_users: true, members: 1, ..Setup::default() }, |world| {
         let (client, take_lines) = logging_client(world);
         narrow_rights(world, true);
-        let _mirror = client.kv().mirror("secret/").expect("a mirror");
+        let _mirror = client.mirror("secret/").expect("a mirror");
         sleep(ms(30_000));
         narrow_rights(world, false);
         sleep(ms(30_000));
@@ -193,15 +192,15 @@ fn a_denial_names_the_user_the_operation_and_the_key_and_no_value() {
         let client = client_of(world, &[0]);
         narrow_rights(world, true);
         for (failure, operation) in [
-            (client.kv().put(b"x\n\xff", "hush").err(), r"put 'x\n\xff'"),
-            (client.kv().delete("x").err(), "delete 'x'"),
+            (client.kv().put(b"x\n\xff", "hush").wait().err(), r"put 'x\n\xff'"),
+            (client.kv().delete("x").wait().err(), "delete 'x'"),
             (
-                client.kv().commit(&Txn::new().put("x", "hush").delete("y")).err(),
+                client.kv().commit(&Txn::new().put("x", "hush").delete("y")).wait().err(),
                 "run a transaction (put 'x', delete 'y')",
             ),
-            (client.set("/contents", "hush").err(), "set '/contents'"),
+            (client.keys().set("/contents", "hush").wait().err(), "set '/contents'"),
         ] {
-            let message = failure.expect("a denial").message;
+            let message = failure.expect("a denial").to_string();
             assert!(message.starts_with("etcdserver: permission denied at ") && !message.contains("hush"), "{message}");
             assert!(message.contains(&format!("; user '{USER}' may not {operation}; ")), "{message}");
         }

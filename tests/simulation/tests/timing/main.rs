@@ -42,20 +42,23 @@ mod watch_retries;
 mod watch_sharing;
 mod writes;
 
+use etcd_client::Client;
 use etcd_test_simulation::front::Front;
 use etcd_test_simulation::machine::now;
 use etcd_test_simulation::world::{Setup, simulate};
+
+use crate::fixture::{lasting, ms};
 
 #[test]
 fn a_healthy_cluster_answers_in_no_time_behind_every_front() {
     for front in Front::ALL {
         simulate(Setup { front, ..Setup::default() }, |world| {
-            let client = world.config().build();
-            let revision = client.kv().put("a", "1").expect("a put").revision;
-            assert_eq!(client.kv().get("a").expect("a get").kv().mod_revision, revision);
-            let lock = client.lock(None, "job", "", 5000).expect("a lock");
-            lock.release(None).expect("a release");
-            client.close(1000).expect("closed");
+            let client = Client::new(world.config()).expect("a client");
+            let revision = client.kv().put("a", "1").wait().expect("a put").header.revision;
+            assert_eq!(client.kv().get("a").wait().expect("a get").kvs[0].mod_revision(), revision);
+            let lock = client.lock_with("job", &lasting(ms(5000))).wait().expect("a lock");
+            lock.release().wait().expect("a release");
+            client.close(ms(1000)).expect("closed");
             assert_eq!(now(), std::time::Duration::ZERO);
         });
     }

@@ -1,9 +1,10 @@
-//! How a mirror confirms that it is current, for a wait with -1.
+//! How a mirror confirms that it is current, for `Mirror::sync`.
 
 use std::rc::Rc;
 use std::time::Duration;
 
-use etcd_test_harness::{Client, Mirror};
+use etcd_client::Client;
+use etcd_client::coordination::Mirror;
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::etcd::Version;
 use etcd_test_simulation::machine::Process;
@@ -15,7 +16,7 @@ use crate::fixture::*;
 
 /// Returns between two rounds of progress.
 fn settled_mirror(world: &World, client: &Client) -> Mirror {
-    let mirror = client.kv().mirror("m/").expect("a mirror");
+    let mirror = client.mirror("m/").expect("a mirror");
     sleep(ms(2000));
     world.etcd.forget_requests();
     mirror
@@ -24,8 +25,8 @@ fn settled_mirror(world: &World, client: &Client) -> Mirror {
 /// How long the mirror takes to be current after a write outside its prefix.
 fn time_to_confirm(world: &World, mirror: &Mirror) -> Duration {
     let revision = write(world, "elsewhere").cast_signed();
-    let ((), waited) = timed(|| mirror.wait(None, -1).expect("current"));
-    assert_eq!(mirror.revision(), revision);
+    let ((), waited) = timed(|| mirror.sync().wait().expect("current"));
+    assert_eq!(mirror.revision(), Some(revision));
     waited
 }
 
@@ -41,7 +42,7 @@ fn each_wait_takes_one_read_and_one_report_also_back_to_back() {
             let mirror = settled_mirror(world, &client_of(world, &[1]));
             assert_eq!([(); 5].map(|()| time_to_confirm(world, &mirror)), [4 * each_way; 5]);
             // Without a write, the read is enough.
-            assert_eq!(timed(|| mirror.wait(None, -1).expect("current")).1, 2 * each_way);
+            assert_eq!(timed(|| mirror.sync().wait().expect("current")).1, 2 * each_way);
             sleep(ms(100));
             assert_eq!([Read, Other].map(|kind| times_of(world, kind).len()), [6, 5]);
         });
@@ -55,13 +56,13 @@ fn waits_share_a_read_but_not_one_that_was_sent_before_them() {
         let mirror = Rc::new(settled_mirror(world, &client_of(world, &[1])));
         let start = || {
             let mirror = mirror.clone();
-            Process::current().spawn_thread(move || mirror.wait(None, -1).map(|()| mirror.revision()).expect("current"))
+            Process::current().spawn_thread(move || mirror.sync().wait().map(|()| mirror.revision()).expect("current"))
         };
         let early = start();
         sleep(ms(15));
         let revision = write(world, "after the read").cast_signed();
         let late = [(); 20].map(|()| start());
-        assert_eq!((early.join(), late.map(|thread| thread.join())), (revision - 1, [revision; 20]));
+        assert_eq!((early.join(), late.map(|thread| thread.join())), (Some(revision - 1), [Some(revision); 20]));
         assert_eq!([Read, Other].map(|kind| times_of(world, kind).len()), [2, 1]);
     });
 }
@@ -70,7 +71,7 @@ fn waits_share_a_read_but_not_one_that_was_sent_before_them() {
 fn a_withheld_report_is_requested_again_before_a_large_mirror_is_compared() {
     on_cluster(|world| {
         let client = client_of(world, &[1]);
-        (0..500).for_each(|number| _ = client.kv().put(format!("m/{number}"), "").expect("a put"));
+        (0..500).for_each(|number| _ = client.kv().put(format!("m/{number}"), "").wait().expect("a put"));
         let (mirror, mut withheld) = (settled_mirror(world, &client), 0..2);
         treat(world, move |_, asked| if asked == Other && withheld.next().is_some() { Ignore } else { Serve });
         assert_eq!((time_to_confirm(world, &mirror), comparisons(world)), (ms(2 + 4), 0));
@@ -81,7 +82,7 @@ fn a_withheld_report_is_requested_again_before_a_large_mirror_is_compared() {
 fn a_small_mirror_among_many_watches_is_compared() {
     on_cluster(|world| {
         let client = client_of(world, &[1]);
-        let _others: Vec<_> = (0..101).map(|_| client.kv().mirror("other/").expect("a mirror")).collect();
+        let _others: Vec<_> = (0..101).map(|_| client.mirror("other/").expect("a mirror")).collect();
         time_to_confirm(world, &settled_mirror(world, &client));
         assert_eq!((comparisons(world), times_of(world, Other).len()), (1, 0));
     });

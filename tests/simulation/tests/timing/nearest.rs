@@ -1,9 +1,9 @@
-//! `ETCD_SELECT_NEAREST`, with members at different distances.
+//! `selection=nearest`, with members at different distances.
 
 use std::time::Duration;
 
-use etcd_test_harness::capi::client::config::ETCD_SELECT_NEAREST;
-use etcd_test_harness::{Client, KvGet};
+use etcd_client::Client;
+use etcd_client::kv::GetOptions;
 use etcd_test_simulation::network::{Condition, Host, Imposed};
 use etcd_test_simulation::world::{self, World};
 
@@ -15,14 +15,14 @@ fn distance(member: usize, round_trip_ms: u64) -> Imposed {
 }
 
 fn nearest_client(world: &World, members: &[usize]) -> Client {
-    client_with(world, members, |config| config.selection_mode(ETCD_SELECT_NEAREST))
+    client_with(world, members, |config| config.set("selection", "nearest"))
 }
 
 /// Makes calls, and returns the members that have served them, without repetitions.
 fn members_of_calls(world: &World, client: &Client, count: usize, pause: Duration) -> Vec<usize> {
     let before = asked_for(world, Read).len();
     for _ in 0..count {
-        client.kv().get_with("k", &KvGet { serializable: true, ..KvGet::default() }).expect("a get");
+        client.kv().get_with("k", &GetOptions::new().serializable(true)).wait().expect("a get");
         world::sleep(pause);
     }
     let mut members: Vec<_> = asked_for(world, Read)[before..].iter().map(|(_, member)| *member).collect();
@@ -70,7 +70,7 @@ fn equally_near_members_share_the_clients() {
         let _distances = [distance(0, 60), distance(1, 10), distance(2, 10)];
         let mut clients = [0; 3];
         for _ in 0..60 {
-            let client = world.config().selection_mode(ETCD_SELECT_NEAREST).build();
+            let client = Client::new(world.config().set("selection", "nearest")).expect("a client");
             let members = members_of_calls(world, &client, 30, ms(0));
             assert!(members.len() == 1 || (members.len(), members[0]) == (2, 0), "{members:?}");
             clients[members[members.len() - 1]] += 1;

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Context, KvPut};
+use etcd_client::{Client, Context, ErrorKind, Outcome};
+use etcd_test_clients::{ValueText, kinds};
 use etcd_test_simulation::etcd::Refusal;
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::machine::now;
@@ -18,7 +18,8 @@ const UNAVAILABLE: Refusal = Refusal { grpc_code: 14, message: "upstream connect
 
 /// A client whose only endpoint is a name. The leader has the last address.
 fn client_of_name(world: &World) -> Client {
-    world.config_for(&[network::add_name("etcd.test", [1, 2, 0].map(Host::Member).into())]).build()
+    Client::new(world.config_for(&[network::add_name("etcd.test", [1, 2, 0].map(Host::Member).into())]))
+        .expect("a client")
 }
 
 pub fn make_stray(world: &World, member: usize) {
@@ -52,13 +53,14 @@ fn a_new_connection_passes_over_an_address_that_does_not_answer() {
 #[test]
 fn a_name_that_has_lost_its_address_says_so_when_the_last_one_refuses() {
     on_cluster(|world| {
-        let client = world.config_for(&[network::add_name("etcd.test", vec![Host::Member(1)])]).build();
+        let client =
+            Client::new(world.config_for(&[network::add_name("etcd.test", vec![Host::Member(1)])])).expect("a client");
         get(&client, 3000).expect("a get");
         let _unknown = Condition::NoNameServer.impose();
         world.etcd.kill(1);
         let failure = get(&client, 3000).expect_err("no server");
         assert!(
-            ["refused", "cannot resolve 'etcd.test'"].iter().all(|part| failure.message.contains(part)),
+            ["refused", "cannot resolve 'etcd.test'"].iter().all(|part| failure.to_string().contains(part)),
             "{failure:?}"
         );
     });
@@ -114,7 +116,7 @@ fn a_write_that_one_address_refuses_goes_to_each_of_the_others_once() {
         update(&client, &Context::new()).expect("the last address");
         treat_at(world, &[0, 1, 2], Write, Refuse(Refusal::NO_LEADER));
         let failure = update(&client, &Context::new()).expect_err("no leader");
-        assert_eq!((failure.statuses(), failure.outcome), (vec![ETCD_ERR_NO_LEADER], ETCD_NOT_APPLIED));
+        assert_eq!((kinds(&failure), failure.outcome()), (vec![ErrorKind::NoLeader], Outcome::NotApplied));
         assert_eq!(asked_for(world, Write), [1, 2, 0, 0, 1, 2].map(|member| (Duration::ZERO, member)));
     });
 }
@@ -124,18 +126,18 @@ fn a_session_and_a_watcher_leave_an_address_that_fails_them() {
     for is_frozen in [true, false] {
         on_cluster(move |world| {
             let client = client_of_name(world);
-            let lock = client.lock(None, "job", "", 9000).expect("a lock");
-            let watcher = client.kv().watch("key", &Default::default()).expect("a watcher");
-            watcher.ready().expect("ready");
+            let lock = client.lock_with("job", &lasting(ms(9000))).wait().expect("a lock");
+            let mut watcher = client.kv().watch("key").expect("a watcher");
+            watcher.ready().wait().expect("ready");
             sleep(ms(4000));
             match is_frozen {
                 true => Outage::Frozen.strike(world, 1),
                 false => treat(world, |member, asked| if member == 1 && asked != WatchProbe { Ignore } else { Serve }),
             }
             sleep(ms(30_000));
-            assert_eq!(lock.status(), ETCD_OK);
-            as_other_client(world, |other| drop(other.kv().put("key", "v").expect("a put")));
-            assert_eq!(timed(|| watcher.events(1)).1, Duration::ZERO);
+            lock.check().expect("it is held");
+            as_other_client(world, |other| drop(other.kv().put("key", "v").wait().expect("a put")));
+            assert_eq!(timed(|| next_events(&mut watcher, 1)).1, Duration::ZERO);
         });
     }
 }
@@ -144,11 +146,11 @@ fn a_session_and_a_watcher_leave_an_address_that_fails_them() {
 fn a_new_watcher_reports_no_error_while_another_address_answers() {
     on_cluster(|world| {
         let client = client_of_name(world);
-        let watcher = client.kv().watch("key", &Default::default()).expect("a watcher");
-        watcher.ready().expect("ready");
+        let mut watcher = client.kv().watch("key").expect("a watcher");
+        watcher.ready().wait().expect("ready");
         Outage::Frozen.strike(world, 1);
-        as_other_client(world, |other| drop(other.kv().put("key", "v").expect("a put")));
-        watcher.next_within(5000).expect("the event");
+        as_other_client(world, |other| drop(other.kv().put("key", "v").wait().expect("a put")));
+        watcher.next().timeout(ms(5000)).wait().expect("the event");
     });
 }
 
@@ -157,15 +159,15 @@ fn a_read_is_repeated_at_a_proxy_that_says_unavailable_and_a_write_is_not() {
     on_cluster(|world| {
         let (client, mut turns) = (client_of(world, &[0]), (0..3).cycle());
         treat(world, move |_, _| if turns.next() == Some(2) { Serve } else { Refuse(UNAVAILABLE) });
-        (0..10).for_each(|_| drop(client.kv().get("k").expect("a get")));
+        (0..10).for_each(|_| drop(client.kv().get("k").wait().expect("a get")));
 
         treat(world, |_, _| Refuse(UNAVAILABLE));
-        let (read, took) = timed(|| client.kv().get("k"));
-        assert_eq!((read.expect_err("all are down").status, took), (ETCD_ERR_CLUSTER, ms(132)));
+        let (read, took) = timed(|| client.kv().get("k").wait());
+        assert_eq!((read.expect_err("all are down").kind(), took), (ErrorKind::Cluster, ms(132)));
         let before = asked_for(world, Read).len();
-        client.kv().get("k").expect_err("all are still down");
+        client.kv().get("k").wait().expect_err("all are still down");
         assert_eq!(asked_for(world, Read).len(), before + 2);
-        assert_eq!(client.kv().put("k", "v").expect_err("unavailable").outcome, ETCD_MAYBE_APPLIED);
+        assert_eq!(client.kv().put("k", "v").wait().expect_err("unavailable").outcome(), Outcome::MaybeApplied);
         assert_eq!(asked_for(world, Write).len(), 1);
     });
 }
@@ -177,7 +179,7 @@ fn a_member_that_comes_back_as_a_cluster_of_its_own_gets_no_calls() {
             let client = if is_name { client_of_name(world) } else { client_of(world, &[1, 2, 0]) };
             get(&client, 3000).expect("a get");
             make_stray(world, 1);
-            assert_eq!(get(&client, 3000).expect("a member of the cluster").value(), "v");
+            assert_eq!(get(&client, 3000).expect("a member of the cluster").value_text(), "v");
             update(&client, &Context::new()).expect("a write");
             assert_eq!((asked_for(world, Write), now()), (vec![(ms(2000), 2)], ms(2000)));
         });
@@ -187,20 +189,21 @@ fn a_member_that_comes_back_as_a_cluster_of_its_own_gets_no_calls() {
 #[test]
 fn a_client_that_names_its_cluster_never_follows_another() {
     on_cluster(|world| {
-        let hexadecimal = get(&client_of(world, &[0]), 3000).expect("a get").cluster_id;
-        let id = u64::from_str_radix(&hexadecimal, 16).expect("an id");
+        let response = get(&client_of(world, &[0]), 3000).expect("a get");
+        let id = response.cluster_id().expect("an id");
         make_stray(world, 1);
-        let alone = world.config_for(&world.endpoints[1..2]).cluster_id(id).build();
+        let alone = Client::new(world.config_for(&world.endpoints[1..2]).set("cluster_id", id)).expect("a client");
         for _ in 0..2 {
-            let error = alone.kv().put("k", "stray").expect_err("only another cluster answers");
-            assert_eq!(error.status, ETCD_ERR_CLUSTER);
-            assert!(error.message.contains(&hexadecimal), "{error:?}");
+            let error = alone.kv().put("k", "stray").wait().expect_err("only another cluster answers");
+            assert_eq!(error.kind(), ErrorKind::Cluster);
+            assert!(error.to_string().contains(id), "{error:?}");
             sleep(ms(30_000));
         }
         assert_eq!(asked_for(world, Write), []);
 
-        let evenly_split = world.config_for(&world.endpoints[1..]).cluster_id(id).build();
-        assert_eq!(get(&evenly_split, 3000).expect("a member of the cluster").cluster_id, hexadecimal);
+        let evenly_split =
+            Client::new(world.config_for(&world.endpoints[1..]).set("cluster_id", id)).expect("a client");
+        assert_eq!(get(&evenly_split, 3000).expect("a member of the cluster").cluster_id(), Some(id));
     });
 }
 
@@ -211,10 +214,10 @@ fn a_call_that_names_a_stray_member_does_not_share_the_failure_of_one_that_avoid
         get(&client, 3000).expect("a get");
         make_stray(world, 1);
         let _far = Condition::Delay { host: CLIENT, each_way: ms(20) }.impose();
-        let gets = [0, 0].map(|_| client.kv().get_async("k", &Default::default()));
-        let statuses: Vec<_> = (0..10).map(|_| client.maintenance().status(Some(&world.endpoints[1]))).collect();
+        let gets = [0, 0].map(|_| client.kv().get("k").start());
+        let statuses: Vec<_> = (0..10).map(|_| client.maintenance().status(Some(&world.endpoints[1])).wait()).collect();
         statuses.into_iter().for_each(|status| drop(status.expect("a status")));
-        gets.iter().for_each(|get| drop(get.finish_kv().expect("a get")));
+        succeed(gets);
     });
 }
 
@@ -222,11 +225,10 @@ fn a_call_that_names_a_stray_member_does_not_share_the_failure_of_one_that_avoid
 fn calls_that_meet_a_new_cluster_together_ask_the_endpoints_once() {
     on_cluster(|world| {
         let client = client_of(world, &[1, 2, 0]);
-        client.get_async("/k").finish().expect("a get");
+        client.keys().get("/k").start().wait().expect("a get");
         restore_two_members(world);
-        let (before, patient) = (network::traffic(CLIENT).connects, Context::with_timeout_ms(30_000));
-        let put = |_| client.kv_with(Some(&patient)).put_async("k", vec![b'v'; 70_000], &KvPut::default());
-        (0..10).map(put).collect::<Vec<_>>().iter().for_each(|call| drop(call.finish_kv().expect("a put")));
+        let (before, patient) = (network::traffic(CLIENT).connects, Context::with_timeout(ms(30_000)));
+        succeed([(); 10].map(|()| client.kv().put("k", vec![b'v'; 70_000]).context(&patient).start()));
         // Each large request has a connection of its own.
         assert_eq!(network::traffic(CLIENT).connects - before, 10 + 3);
     });
@@ -238,7 +240,7 @@ fn calls_that_are_shorter_than_the_search_for_the_old_cluster_still_reach_the_ne
         let client = client_of(world, &[1, 2, 0]);
         get(&client, 3000).expect("a get");
         restore_two_members(world);
-        let put = || client.kv_with(Some(&Context::with_timeout_ms(400))).put("k", "v");
+        let put = || client.kv().put("k", "v").timeout(ms(400)).wait();
         assert!((0..10).any(|_| put().is_ok()));
         assert!(now() <= ms(3000 + 1000 + 400), "{:?}", now());
     });
@@ -251,7 +253,7 @@ fn a_stray_member_is_not_followed_because_the_others_of_its_name_are_slower() {
         get(&client, 3000).expect("a get");
         make_stray(world, 1);
         let _far = [0, 2].map(|member| Condition::Delay { host: Host::Member(member), each_way: ms(100) }.impose());
-        assert_eq!(get(&client, 10_000).expect("a member of the cluster").value(), "v");
+        assert_eq!(get(&client, 10_000).expect("a member of the cluster").value_text(), "v");
     });
 }
 
@@ -260,9 +262,9 @@ fn a_client_of_a_stray_member_leaves_it_when_it_is_given_the_name_of_all() {
     on_cluster(|world| {
         make_stray(world, 1);
         let client = client_of(world, &[1]);
-        client.kv().put("stray", "v").expect("the only server");
-        client.set_endpoints(&[network::add_name("etcd.test", [1, 2, 0].map(Host::Member).into())]).expect("a name");
-        assert_eq!(client.kv().get("stray").expect("a get").kvs.len(), 0);
+        client.kv().put("stray", "v").wait().expect("the only server");
+        client.set_endpoints([network::add_name("etcd.test", [1, 2, 0].map(Host::Member).into())]).expect("a name");
+        assert_eq!(client.kv().get("stray").wait().expect("a get").kvs.len(), 0);
     });
 }
 
@@ -273,8 +275,8 @@ fn a_cluster_that_was_replaced_as_a_whole_is_followed_once_most_servers_have_the
             let client = client_of(world, members);
             get(&client, 3000).expect("a get");
             restore_two_members(world);
-            let (put, took) = timed(|| client.kv().put("k", "v").expect("a put"));
-            assert_eq!((put.revision, took), (2, ms(wait)), "{members:?}");
+            let (put, took) = timed(|| client.kv().put("k", "v").wait().expect("a put"));
+            assert_eq!((put.header.revision, took), (2, ms(wait)), "{members:?}");
         });
     }
 }
@@ -291,8 +293,12 @@ fn a_client_does_not_leave_its_cluster_for_a_stray_member_that_alone_answers() {
                 network::add_name("etcd.test", vec![Host::Member(1)]);
             }
             for _ in 0..3 {
-                let failure = client.kv().put("k", "v").expect_err("only the stray member");
-                assert_eq!((failure.status, failure.outcome), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED), "{failure:?}");
+                let failure = client.kv().put("k", "v").wait().expect_err("only the stray member");
+                assert_eq!(
+                    (failure.kind(), failure.outcome()),
+                    (ErrorKind::Cluster, Outcome::NotApplied),
+                    "{failure:?}"
+                );
                 sleep(ms(30_000));
             }
             assert_eq!(asked_for(world, Write), []);

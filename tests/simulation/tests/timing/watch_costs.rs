@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use etcd_test_harness::{Client, KvWatch, KvWatcher};
+use etcd_client::Client;
+use etcd_client::kv::Watcher;
 use etcd_test_simulation::etcd::Refusal;
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::machine::now;
@@ -12,9 +13,9 @@ use etcd_test_simulation::world::{World, sleep};
 use crate::fixture::Asked::*;
 use crate::fixture::*;
 
-fn ready(client: &Client, key: &str) -> KvWatcher {
-    let watcher = client.kv().watch(key, &KvWatch::default()).expect("a watcher");
-    watcher.ready().expect("a watch");
+fn ready(client: &Client, key: &str) -> Watcher {
+    let watcher = client.kv().watch(key).expect("a watcher");
+    watcher.ready().wait().expect("a watch");
     watcher
 }
 
@@ -29,10 +30,10 @@ fn idle_watchers_and_mirrors_send_at_most_34_messages_a_minute() {
         on_cluster(move |world| {
             let client = client_of(world, &[1]);
             let _watchers: Vec<_> = (0..10).map(|number| ready(&client, &format!("w{number}"))).collect();
-            let mirrors: Vec<_> = (0..mirrors).map(|_| client.kv().mirror("m/").expect("a mirror")).collect();
+            let mirrors: Vec<_> = (0..mirrors).map(|_| client.mirror("m/").expect("a mirror")).collect();
             sleep_until(ms(20_000));
             while now() < ms(80_000) {
-                assert!(mirrors.iter().all(|mirror| (0..5000).contains(&mirror.age_ms())));
+                assert!(mirrors.iter().all(|mirror| mirror.age().is_some_and(|age| age < ms(5000))));
                 sleep(ms(100));
             }
             let asked = asked_since(world, ms(20_000));
@@ -44,11 +45,11 @@ fn idle_watchers_and_mirrors_send_at_most_34_messages_a_minute() {
 #[test]
 fn a_mirror_that_may_be_a_minute_old_sends_a_few_messages_a_minute_and_recovers_within_one() {
     on_cluster(|world| {
-        let client = client_with(world, &[1, 2], |config| config.max_mirror_age_ms(60_000));
-        let mirror = client.kv().mirror("/k").expect("a mirror");
+        let client = client_with(world, &[1, 2], |config| config.set("max_mirror_age", "60s"));
+        let mirror = client.mirror("/k").expect("a mirror");
         sleep_until(ms(120_000));
         while now() < ms(720_000) {
-            assert!((0..60_000).contains(&mirror.age_ms()));
+            assert!(mirror.age().is_some_and(|age| age < ms(60_000)));
             sleep(ms(1000));
         }
         let asked = asked_since(world, ms(120_000));
@@ -56,7 +57,7 @@ fn a_mirror_that_may_be_a_minute_old_sends_a_few_messages_a_minute_and_recovers_
         assert!(asked.len() <= 4 * 11, "{asked:?} in ten minutes");
         Outage::Frozen.strike(world, 1);
         let revision = write(world, "next").cast_signed();
-        let (changed, waited) = timed(|| mirror.changed(None, revision - 1).expect("a change"));
+        let (changed, waited) = timed(|| mirror.changed(revision - 1).wait().expect("a change"));
         assert!(changed == revision && waited <= ms(60_000), "{changed} after {waited:?}");
     });
 }
@@ -64,11 +65,11 @@ fn a_mirror_that_may_be_a_minute_old_sends_a_few_messages_a_minute_and_recovers_
 #[test]
 fn the_pauses_between_streams_grow_in_a_long_outage() {
     on_cluster(|world| {
-        let watcher = ready(&client_of(world, &[1]), "k");
+        let mut watcher = ready(&client_of(world, &[1]), "k");
         treat(world, |_, _| Refuse(Refusal::NO_LEADER));
         network::reset_connections(Host::Member(1));
         while now() < ms(30_000) {
-            watcher.next_within(1000).expect_err("an outage");
+            watcher.next().timeout(ms(1000)).wait().expect_err("an outage");
         }
         let mut tries = times_of(world, WatchProbe);
         tries.retain(|at| *at >= ms(10_000));
@@ -81,7 +82,7 @@ fn the_pauses_between_streams_grow_in_a_long_outage() {
 fn the_watches_of_a_lock_read_no_history_after_a_reconnect() {
     on_cluster(|world| {
         let client = client_of(world, &[1]);
-        let _lock = client.lock(None, "job", "", 60_000).expect("a lock");
+        let _lock = client.lock_with("job", &lasting(ms(60_000))).wait().expect("a lock");
         sleep(ms(5000));
         write(world, "elsewhere");
         let cut_at = now();
@@ -96,7 +97,7 @@ fn the_watches_of_a_lock_read_no_history_after_a_reconnect() {
 fn mirrors_that_need_a_read_at_the_same_time_take_turns() {
     on_cluster(|world| {
         let client = client_of(world, &[1]);
-        let mirrors: Vec<_> = (0..200).map(|_| client.kv().mirror("m/").expect("a mirror")).collect();
+        let mirrors: Vec<_> = (0..200).map(|_| client.mirror("m/").expect("a mirror")).collect();
         sleep(ms(1000));
         // Without reports of progress, only a comparison moves a mirror past this write.
         treat(world, |_, asked| match asked {
@@ -106,7 +107,7 @@ fn mirrors_that_need_a_read_at_the_same_time_take_turns() {
         });
         let revision = write(world, "elsewhere").cast_signed();
         sleep(ms(6000));
-        assert!(mirrors.iter().all(|mirror| mirror.revision() == revision));
+        assert!(mirrors.iter().all(|mirror| mirror.revision() == Some(revision)));
         let times = times_of(world, Read).into_iter().filter(|at| *at > ms(1000)).collect::<Vec<_>>();
         let most = times.chunk_by(|left, right| left == right).map(<[_]>::len).max();
         assert!(most <= Some(65), "{most:?} reads at once");

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use etcd_test_harness::capi::refusal_codes::ETCD_API_FUTURE_REVISION;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Context, KvGet, KvWatch, KvWatcher, Mirror};
+use etcd_client::coordination::Mirror;
+use etcd_client::kv::{EventKind, KeyValue, WatchOptions, Watcher};
+use etcd_client::{ApiCode, Client, ErrorKind};
 use etcd_test_simulation::etcd::Rules;
 use etcd_test_simulation::machine::{Process, now};
 use etcd_test_simulation::network::{self, Condition, Host};
@@ -15,8 +15,8 @@ use crate::fixture::*;
 /// Another client puts these keys, and deletes those with a minus sign.
 pub fn change(world: &World, keys: &'static [&'static str]) {
     let apply = |client: &Client, key: &str| match key.strip_prefix('-') {
-        Some(key) => client.kv().delete(key).map(drop),
-        None => client.kv().put(key, format!("{:?}", now())).map(drop),
+        Some(key) => client.kv().delete(key).wait().map(drop),
+        None => client.kv().put(key, format!("{:?}", now())).wait().map(drop),
     };
     as_other_client(world, move |client| keys.iter().try_for_each(|key| apply(client, key))).expect("writes");
     sleep(ms(100));
@@ -34,9 +34,14 @@ pub fn restore(world: &World, copied_at: Duration, changes: &'static [&'static s
     network::reset_connections(Host::Client(0));
 }
 
+fn fields(kv: &KeyValue) -> impl PartialEq {
+    (kv.key(), kv.value(), kv.version(), kv.create_revision(), kv.mod_revision(), kv.lease())
+}
+
 fn has_keys_of_the_store(client: &Client, mirror: &Mirror) -> bool {
-    let stored = client.kv().get_with("m/", &KvGet::prefix()).expect("a get");
-    mirror.get_with("m/", &KvGet::prefix()).expect("a get").kvs == stored.kvs
+    let stored = client.kv().get_with("m/", &by_prefix()).wait().expect("a get");
+    let mirrored = mirror.get_with("m/", &by_prefix()).expect("a get");
+    mirrored.kvs.iter().map(fields).eq(stored.kvs.iter().map(fields))
 }
 
 #[test]
@@ -54,17 +59,17 @@ fn a_state_is_compared_in_both_directions() {
         on_cluster(move |world| {
             change(world, kept);
             let (client, copied_at) = (client_of(world, &[1]), now() - ms(50));
-            let mirror = client.kv().mirror("m/").expect("a mirror");
-            let watcher = client.kv().watch("m/", &KvWatch::prefix().with_state()).expect("a watcher");
-            assert!(watcher.batch().is_state);
+            let mirror = client.mirror("m/").expect("a mirror");
+            let mut watcher = client.kv().watch_with("m/", &prefix_with_state()).expect("a watcher");
+            assert!(next_batch(&mut watcher).is_state);
             change(world, lost);
             sleep(ms(10_000));
-            while watcher.next_within(1).is_ok() {}
+            while watcher.next().timeout(ms(1)).wait().is_ok() {}
             restore(world, copied_at, written);
             sleep(ms(15_000));
             assert!(has_keys_of_the_store(&client, &mirror), "{case:?}");
             assert_eq!(mirror.replacements(), 1, "{case:?}");
-            assert!(watcher.next_within(1).is_ok_and(|batch| batch.is_state), "{case:?}");
+            assert!(watcher.next().timeout(ms(1)).wait().is_ok_and(|batch| batch.is_state), "{case:?}");
         });
     }
 }
@@ -75,12 +80,12 @@ fn a_watcher_that_began_without_its_state_notices_a_restore_too() {
         change(world, &["m/a"]);
         let copied_at = now() - ms(50);
         change(world, &["m/a"]);
-        let options = KvWatch::prefix().with_state().after(world.etcd.store().revision);
-        let watcher = client_of(world, &[1]).kv().watch("m/", &options).expect("a watcher");
-        watcher.ready().expect("a watch");
+        let options = prefix_with_state().after_revision(world.etcd.store().revision);
+        let mut watcher = client_of(world, &[1]).kv().watch_with("m/", &options).expect("a watcher");
+        watcher.ready().wait().expect("a watch");
         restore(world, copied_at, &["x", "x"]);
         sleep(ms(15_000));
-        assert!(watcher.batch().is_state);
+        assert!(next_batch(&mut watcher).is_state);
     });
 }
 
@@ -88,28 +93,28 @@ fn a_watcher_that_began_without_its_state_notices_a_restore_too() {
 fn a_reconnect_to_the_same_history_brings_no_state() {
     on_cluster(|world| {
         change(world, &["m/a", "m/b", "m/c"]);
-        let watcher = client_of(world, &[1]).kv().watch("m/", &KvWatch::prefix().with_state()).expect("a watcher");
-        assert!(watcher.batch().is_state);
+        let mut watcher = client_of(world, &[1]).kv().watch_with("m/", &prefix_with_state()).expect("a watcher");
+        assert!(next_batch(&mut watcher).is_state);
         for changes in [&["-m/a"][..], &["m/a", "m/a", "x"], &["m/d", "-m/d", "-m/b"]] {
             change(world, changes);
-            while watcher.next_within(1).is_ok() {}
+            while watcher.next().timeout(ms(1)).wait().is_ok() {}
             restore(world, now(), &["x"]);
             sleep(ms(15_000));
-            assert_eq!(watcher.next_within(1).expect_err("nothing").status, ETCD_ERR_DEADLINE_EXCEEDED);
+            assert_eq!(watcher.next().timeout(ms(1)).wait().expect_err("nothing").kind(), ErrorKind::DeadlineExceeded);
         }
     });
 }
 
-fn ready(client: &Client, prefix: &str, options: KvWatch<'_>) -> KvWatcher {
-    let watcher = client.kv().watch(prefix, &options).expect("a watcher");
-    watcher.ready().expect("a watch");
+fn ready(client: &Client, prefix: &str, options: WatchOptions) -> Watcher {
+    let watcher = client.kv().watch_with(prefix, &options).expect("a watcher");
+    watcher.ready().wait().expect("a watch");
     watcher
 }
 
 #[track_caller]
-fn assert_ends_by_restore(watcher: &KvWatcher) {
-    let failure = watcher.next_within(1).expect_err("a gap");
-    assert_eq!(failure.api_code, ETCD_API_FUTURE_REVISION, "{failure:?}");
+fn assert_ends_by_restore(watcher: &mut Watcher) {
+    let failure = watcher.next().timeout(ms(1)).wait().expect_err("a gap");
+    assert_eq!(failure.api_code(), Some(ApiCode::FUTURE_REVISION), "{failure:?}");
 }
 
 #[test]
@@ -126,13 +131,14 @@ fn a_watcher_without_a_state_misses_its_last_event() {
         on_cluster(move |world| {
             change(world, &["m/a"]);
             let (client, copied_at) = (client_of(world, &[1]), now() - ms(50));
-            let [busy, quiet] = ["m/", "quiet/"].map(|prefix| ready(&client, prefix, KvWatch::prefix()));
+            let [mut busy, mut quiet] =
+                ["m/", "quiet/"].map(|prefix| ready(&client, prefix, WatchOptions::new().prefix(true)));
             change(world, lost);
-            assert_eq!(busy.events(lost.len()).len(), lost.len());
+            assert_eq!(next_events(&mut busy, lost.len()).len(), lost.len());
             restore(world, copied_at, written);
             sleep(ms(15_000));
-            assert_ends_by_restore(&busy);
-            assert_ends_by_restore(&quiet);
+            assert_ends_by_restore(&mut busy);
+            assert_ends_by_restore(&mut quiet);
         });
     }
 }
@@ -143,16 +149,19 @@ fn the_last_event_outlasts_quiet_reconnects_and_needs_no_wider_rights() {
     simulate(Setup { has_users: true, rules, ..Setup::default() }, |world| {
         change(world, &["small/a"]);
         let (client, copied_at) = (client_with(world, &[1], |config| config.namespace("small/")), now() - ms(50));
-        let watcher = ready(&client, "", KvWatch { skip_puts: true, ..KvWatch::prefix() });
+        let mut watcher = ready(&client, "", WatchOptions::new().prefix(true).skip_puts(true));
         change(world, &["-small/a"]);
-        assert!(watcher.batch().events[0].is_delete);
+        assert_eq!(next_batch(&mut watcher).events[0].kind, EventKind::Delete);
         for _ in 0..2 {
             network::reset_connections(CLIENT);
-            assert_eq!(watcher.next_within(10_000).expect_err("nothing").status, ETCD_ERR_DEADLINE_EXCEEDED);
+            assert_eq!(
+                watcher.next().timeout(ms(10_000)).wait().expect_err("nothing").kind(),
+                ErrorKind::DeadlineExceeded
+            );
         }
         restore(world, copied_at, &["small/x", "small/x"]);
         sleep(ms(20_000));
-        assert_ends_by_restore(&watcher);
+        assert_ends_by_restore(&mut watcher);
     });
 }
 
@@ -161,10 +170,10 @@ fn all_watchers_of_a_client_share_one_read_after_a_reconnect() {
     on_cluster(|world| {
         let client = client_of(world, &[1]);
         let keys: Vec<_> = (0..100).map(|number| format!("m/{number:03}")).collect();
-        let watchers: Vec<_> = keys.iter().map(|key| ready(&client, key, KvWatch::default())).collect();
-        for (key, watcher) in keys.iter().zip(&watchers) {
-            client.kv().put(key, "v").expect("a put");
-            assert_eq!(watcher.batch().events.len(), 1);
+        let mut watchers: Vec<_> = keys.iter().map(|key| ready(&client, key, WatchOptions::new())).collect();
+        for (key, watcher) in keys.iter().zip(&mut watchers) {
+            client.kv().put(key, "v").wait().expect("a put");
+            assert_eq!(next_batch(watcher).events.len(), 1);
         }
         sleep(ms(10_000));
         world.etcd.forget_requests();
@@ -183,20 +192,21 @@ fn neither_a_lagging_member_nor_a_compaction_looks_like_a_restore() {
             on_cluster(move |world| {
                 change(world, &["m/a"]);
                 let client = client_of(world, &[1, 2]);
-                let watcher = ready(&client, "m/", KvWatch::prefix());
+                let mut watcher = ready(&client, "m/", WatchOptions::new().prefix(true));
                 world.etcd.change_lag(2, |_| ms(2000));
                 change(world, last);
-                assert_eq!(watcher.batch().events.len(), 1);
+                assert_eq!(next_batch(&mut watcher).events.len(), 1);
                 if is_compacted {
                     change(world, &["x", "x"]);
                     sleep(ms(10_000));
                     let revision = world.etcd.store().revision;
-                    as_other_client(world, move |other| other.kv().compact(revision, true)).expect("a compaction");
+                    as_other_client(world, move |other| other.kv().compact_physically(revision).wait())
+                        .expect("a compaction");
                 }
                 world.etcd.kill(1);
                 sleep(ms(5000));
                 change(world, &["m/c"]);
-                assert_eq!(watcher.batch().events[0].kv.key, b"m/c");
+                assert_eq!(next_batch(&mut watcher).events[0].kv.key(), b"m/c");
             });
         }
     }
@@ -208,9 +218,9 @@ fn every_caller_learns_that_the_cluster_was_replaced() {
         let copied_at = now();
         sleep(ms(100));
         change(world, &["m/a", "m/b", "m/c"]);
-        let mirror = std::rc::Rc::new(client_of(world, &[1]).kv().mirror("m/").expect("a mirror"));
-        let old = mirror.changed(None, 0).expect("a state");
-        let changed = |mirror: &Mirror, known| mirror.changed(Some(&Context::with_timeout_ms(60_000)), known);
+        let mirror = std::rc::Rc::new(client_of(world, &[1]).mirror("m/").expect("a mirror"));
+        let old = mirror.changed(0).wait().expect("a state");
+        let changed = |mirror: &Mirror, known| mirror.changed(known).timeout(ms(60_000)).wait();
         let waiting = [(); 2].map(|()| {
             let mirror = mirror.clone();
             Process::current().spawn_thread(move || changed(&mirror, old))
@@ -219,6 +229,6 @@ fn every_caller_learns_that_the_cluster_was_replaced() {
         let new = FIRST.cast_signed();
         assert_eq!(waiting.map(|thread| thread.join().ok()), [Some(new); 2]);
         assert_eq!(timed(|| changed(&mirror, old).ok()), (Some(new), Duration::ZERO), "a later call");
-        assert_eq!(changed(&mirror, new).expect_err("no change").status, ETCD_ERR_DEADLINE_EXCEEDED);
+        assert_eq!(changed(&mirror, new).expect_err("no change").kind(), ErrorKind::DeadlineExceeded);
     });
 }

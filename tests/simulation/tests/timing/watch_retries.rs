@@ -1,9 +1,15 @@
 //! Watches that have to ask again: how long they pause, and whom they ask.
 
+use std::pin::Pin;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::task::{self, Wake, Waker};
 use std::time::Duration;
 
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, KvPut, KvWatch, Watch, Watcher};
+use etcd_client::keys::{self, Response};
+use etcd_client::kv::{self};
+use etcd_client::{Client, ErrorKind, Pending};
+use etcd_test_clients::ValueText;
 use etcd_test_simulation::etcd::Refusal;
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::etcd::messages::RangeRequest;
@@ -15,8 +21,38 @@ use prost::Message;
 use crate::fixture::Asked::*;
 use crate::fixture::*;
 
-fn watch(client: &Client) -> Watcher {
-    client.watch("/k", &Watch { after_index: FIRST, idle_timeout_ms: 0, ..Watch::default() }).expect("a watcher")
+fn watch(client: &Client) -> keys::Watcher {
+    client
+        .keys()
+        .watch_with("/k", &keys::WatchOptions::new().after_index(FIRST).idle_timeout(Duration::ZERO))
+        .expect("a watcher")
+}
+
+/// `None` keeps the default.
+fn with_idle_timeout(timeout_ms: Option<u64>) -> kv::WatchOptions {
+    let options = kv::WatchOptions::new();
+    match timeout_ms {
+        Some(timeout_ms) => options.idle_timeout(ms(timeout_ms)),
+        None => options,
+    }
+}
+
+/// Blocks until the call has ended, and leaves its result in it.
+fn wait_without_taking(call: &mut Pending<Response>) {
+    let has_ended = Arc::new(AtomicBool::new(false));
+    let waker = Waker::from(Arc::new(Flag(has_ended.clone())));
+    assert!(Pin::new(call).poll(&mut task::Context::from_waker(&waker)).is_pending());
+    while !has_ended.load(Ordering::SeqCst) {
+        sleep(ms(1));
+    }
+}
+
+struct Flag(Arc<AtomicBool>);
+
+impl Wake for Flag {
+    fn wake(self: Arc<Self>) {
+        self.0.store(true, Ordering::SeqCst);
+    }
 }
 
 /// The ceilings of the pauses of a watch that fails again and again.
@@ -35,15 +71,15 @@ impl Reader {
     const ALL: [Reader; 3] = [Reader::Absent, Reader::Waiting, Reader::Polling];
 
     /// Reads from a watch that fails for so long that its pauses reach their limit.
-    fn read(self, watcher: &Watcher) {
+    fn read(self, watcher: &mut keys::Watcher) {
         let end = ms(13_000);
-        watcher.next().expect_err("it fails");
+        watcher.next().wait().expect_err("it fails");
         while now() < end {
             match self {
                 Reader::Absent => sleep_until(end),
-                Reader::Waiting => _ = watcher.next().expect_err("it fails"),
+                Reader::Waiting => _ = watcher.next().wait().expect_err("it fails"),
                 Reader::Polling => {
-                    watcher.next_within(1).expect_err("it fails");
+                    watcher.next().timeout(ms(1)).wait().expect_err("it fails");
                     sleep(ms(20));
                 }
             }
@@ -68,7 +104,7 @@ fn a_failing_member_is_not_asked_in_a_hot_loop_by_any_reader() {
                 }
                 Refuse(Refusal::NO_LEADER)
             });
-            reader.read(&watch(&client_of(world, &[1])));
+            reader.read(&mut watch(&client_of(world, &[1])));
             let pauses = pauses_between(world, WatchProbe);
             assert!(pauses.len() >= 9, "{reader:?}: {pauses:?}");
             for (pause, ceiling) in pauses.iter().zip(ceilings()) {
@@ -84,22 +120,22 @@ fn a_failing_member_is_not_asked_in_a_hot_loop_by_any_reader() {
 fn a_cut_at_the_only_endpoint_is_no_outage_however_young_the_stream_is() {
     for idle_timeout_ms in [None, Some(0)] {
         on_cluster(move |world| {
-            let options = KvWatch { idle_timeout_ms, ..KvWatch::default() };
-            let watcher = client_of(world, &[1]).kv().watch("/k", &options).expect("a watcher");
-            let cut_after = |quiet_ms| {
-                let failure = watcher.next_within(quiet_ms).expect_err("no event");
-                assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{failure:?}");
+            let options = with_idle_timeout(idle_timeout_ms);
+            let mut watcher = client_of(world, &[1]).kv().watch_with("/k", &options).expect("a watcher");
+            let cut_after = |watcher: &mut kv::Watcher, quiet_ms| {
+                let failure = watcher.next().timeout(ms(quiet_ms)).wait().expect_err("no event");
+                assert_eq!(failure.kind(), ErrorKind::DeadlineExceeded, "{failure:?}");
                 network::reset_connections(CLIENT);
             };
             for _ in 0..3 {
-                cut_after(400);
+                cut_after(&mut watcher, 400);
                 write(world, "next");
-                watcher.result().expect("an event, and no error before it");
+                next_result(&mut watcher).expect("an event, and no error before it");
                 network::reset_connections(CLIENT);
             }
             // A stream that has lasted shows as well as an event that the endpoint works.
             for quiet_ms in [400, 2000, 400, 2000] {
-                cut_after(quiet_ms);
+                cut_after(&mut watcher, quiet_ms);
             }
         });
     }
@@ -108,7 +144,7 @@ fn a_cut_at_the_only_endpoint_is_no_outage_however_young_the_stream_is() {
 #[test]
 fn a_watch_that_is_refused_is_not_asked_for_in_a_hot_loop() {
     simulate(Setup { has_users: true, ..Setup::default() }, |world| {
-        Reader::Waiting.read(&watch(&client_with(world, &[1], |config| config.anonymous())));
+        Reader::Waiting.read(&mut watch(&client_with(world, &[1], |config| config.credentials("", ""))));
         let pauses = pauses_between(world, WatchFrom(FIRST + 1));
         assert!(pauses.len() >= 9, "{pauses:?}");
         pauses.into_iter().zip(ceilings()).for_each(|(pause, ceiling)| assert_pause(pause, ceiling));
@@ -118,10 +154,10 @@ fn a_watch_that_is_refused_is_not_asked_for_in_a_hot_loop() {
 #[test]
 fn a_loop_that_outlasts_the_refusals_of_a_mirror_does_not_spin() {
     simulate(Setup { has_users: true, ..Setup::default() }, |world| {
-        let mirror = client_with(world, &[1], |config| config.anonymous()).kv().mirror("k").expect("a mirror");
+        let mirror = client_with(world, &[1], |config| config.credentials("", "")).mirror("k").expect("a mirror");
         let mut refusals = 0;
         while now() < ms(10_000) {
-            assert_eq!(mirror.changed(None, 0).expect_err("no login").status, ETCD_ERR_API);
+            assert_eq!(mirror.changed(0).wait().expect_err("no login").kind(), ErrorKind::Api);
             refusals += 1;
         }
         assert!((20..60).contains(&refusals), "{refusals}");
@@ -132,11 +168,11 @@ fn a_loop_that_outlasts_the_refusals_of_a_mirror_does_not_spin() {
 fn the_outage_of_a_future_that_nobody_took_is_not_reported_later() {
     on_cluster(|world| {
         treat(world, |_, _| Refuse(Refusal::NO_LEADER));
-        let watcher = watch(&client_of(world, &[1]));
-        watcher.next_async().completed();
+        let mut watcher = watch(&client_of(world, &[1]));
+        wait_without_taking(&mut watcher.next().start());
         treat(world, |_, _| Serve);
         let revision = write(world, "next");
-        assert_eq!(index(watcher.next()), revision);
+        assert_eq!(index(watcher.next().wait()), revision);
     });
 }
 
@@ -144,14 +180,14 @@ fn the_outage_of_a_future_that_nobody_took_is_not_reported_later() {
 fn errors_do_not_pile_up_while_nobody_reads() {
     on_cluster(|world| {
         treat(world, |_, _| Refuse(Refusal::NO_LEADER));
-        let watcher = watch(&client_of(world, &[1]));
-        assert_eq!(watcher.next().expect_err("no leader").status, ETCD_ERR_CLUSTER);
+        let mut watcher = watch(&client_of(world, &[1]));
+        assert_eq!(watcher.next().wait().expect_err("no leader").kind(), ErrorKind::Cluster);
         sleep(ms(10_000));
         treat(world, |_, _| Serve);
         let revision = write(world, "next");
         // The longest pause, and the member's next pass through its history.
         sleep(ms(3000 + 100));
-        assert_eq!(timed(|| index(watcher.next())), (revision, Duration::ZERO));
+        assert_eq!(timed(|| index(watcher.next().wait())), (revision, Duration::ZERO));
     });
 }
 
@@ -160,16 +196,16 @@ fn resyncs_that_lead_nowhere_do_not_spin() {
     on_cluster(|world| {
         // Before the member gets to a watch, the history from its revision is gone.
         treat(world, |_, asked| if matches!(asked, WatchFrom(_)) { ServeAfter(ms(10)) } else { Serve });
-        let options = Watch { after_index: FIRST, resync: true, idle_timeout_ms: 0, ..Watch::default() };
-        let watcher = client_of(world, &[1]).watch("/k", &options).expect("a watcher");
+        let options = keys::WatchOptions::new().after_index(FIRST).resync(true).idle_timeout(Duration::ZERO);
+        let mut watcher = client_of(world, &[1]).keys().watch_with("/k", &options).expect("a watcher");
         for ceiling in ceilings().take(9) {
-            watcher.next_within(1).expect_err("no event");
+            watcher.next().timeout(ms(1)).wait().expect_err("no event");
             write(world, "lost");
             let revision = write(world, "kept").cast_signed();
-            as_other_client(world, move |client| client.kv().compact(revision, false)).expect("a compaction");
+            as_other_client(world, move |client| client.kv().compact(revision).wait()).expect("a compaction");
             // The member notices that in its next pass through the history, of which it makes ten a second.
             let told_at = ms((now().as_millis() as u64 + 9) / 100 * 100 + 100);
-            assert_eq!(watcher.next().expect("the state").value(), "kept");
+            assert_eq!(watcher.next().wait().expect("the state").value_text(), "kept");
             assert_pause(now() - told_at, ceiling);
         }
     });
@@ -182,9 +218,9 @@ fn another_member_tells_the_revision_that_a_lagging_member_cannot_confirm() {
     for (treatment, wait) in [(Refuse(Refusal::TIMED_OUT), 0), (Refuse(Refusal::NO_LEADER), 0), (Serve, 2000)] {
         on_cluster(move |world| {
             world.etcd.change_lag(2, |_| ms(60_000));
-            let watcher = watch(&client_with(world, &[1, 2], |config| config.request_timeout_ms(6000)));
+            let mut watcher = watch(&client_with(world, &[1, 2], |config| config.request_timeout(ms(6000))));
             let revision = write(world, "seen");
-            assert_eq!(index(watcher.next()), revision);
+            assert_eq!(index(watcher.next().wait()), revision);
             sleep_until(ms(1000));
             treat(world, move |member, asked| match (member, asked) {
                 (1, WatchProbe) => Refuse(Refusal::NO_LEADER),
@@ -192,12 +228,15 @@ fn another_member_tells_the_revision_that_a_lagging_member_cannot_confirm() {
                 _ => Serve,
             });
             network::reset_connections(Host::Member(1));
-            assert_eq!(watcher.next_within(10_000).expect_err("no event").status, ETCD_ERR_DEADLINE_EXCEEDED);
+            assert_eq!(
+                watcher.next().timeout(ms(10_000)).wait().expect_err("no event").kind(),
+                ErrorKind::DeadlineExceeded
+            );
             let reads: Vec<_> = asked_for(world, QuorumCheck).into_iter().filter(|(at, _)| *at >= ms(1000)).collect();
             assert_eq!((reads.first(), reads.last()), (Some(&(ms(1000), 2)), Some(&(ms(1000 + wait), 1))));
             world.etcd.change_lag(2, |_| Duration::ZERO);
             let revision = write(world, "next");
-            assert_eq!(index(watcher.next()), revision);
+            assert_eq!(index(watcher.next().wait()), revision);
         });
     }
 }
@@ -205,14 +244,14 @@ fn another_member_tells_the_revision_that_a_lagging_member_cannot_confirm() {
 #[test]
 fn a_state_arrives_in_smaller_pages_if_large_ones_time_out() {
     on_cluster(|world| {
-        as_other_client(world, |client| (0..40).for_each(|n| drop(client.kv().put(format!("k{n}"), "v"))));
+        as_other_client(world, |client| (0..40).for_each(|n| drop(client.kv().put(format!("k{n}"), "v").wait())));
         world.etcd.intercept(|request| match Asked::of(request) {
             Read if decode::<RangeRequest>(request).limit > 64 => Ignore,
             _ => Serve,
         });
         let client = client_of(world, &[1]);
-        let watcher = client.kv().watch("k", &KvWatch::prefix().with_state()).expect("a watcher");
-        let state = watcher.result().expect("no outage");
+        let mut watcher = client.kv().watch_with("k", &prefix_with_state()).expect("a watcher");
+        let state = next_result(&mut watcher).expect("no outage");
         assert_eq!((now(), state.is_state, state.events.len()), (ms(5000), true, 40));
         // The first request is small anyway. The large one is sent twice within the timeout, and a small one follows.
         // That has taken long enough for a restore, so the keys are counted.
@@ -230,9 +269,9 @@ fn a_stream_that_the_only_endpoint_has_given_to_a_silent_member_is_overtaken_by_
                 // The first stream has a second probe, in case its server is kine.
                 if asked == WatchProbe && probes <= 2 { Ignore } else { Serve }
             });
-            let options = KvWatch { idle_timeout_ms, ..KvWatch::default() };
-            let watcher = client_of(world, &[1]).kv().watch("k", &options).expect("a watcher");
-            assert_eq!(timed(|| watcher.ready()), (Ok(()), ms(overtaken_at)));
+            let options = with_idle_timeout(idle_timeout_ms);
+            let watcher = client_of(world, &[1]).kv().watch_with("k", &options).expect("a watcher");
+            assert_eq!(timed(|| watcher.ready().wait().expect("a watch")).1, ms(overtaken_at));
         });
     }
 }
@@ -240,21 +279,21 @@ fn a_stream_that_the_only_endpoint_has_given_to_a_silent_member_is_overtaken_by_
 #[test]
 fn a_state_is_read_again_if_its_revision_is_gone_with_the_cluster() {
     on_cluster(|world| {
-        as_other_client(world, |client| (0..40).for_each(|n| drop(client.kv().put(format!("k{n}"), "v"))));
+        as_other_client(world, |client| (0..40).for_each(|n| drop(client.kv().put(format!("k{n}"), "v").wait())));
         let mut reads = 0;
         treat(world, move |_, asked| {
             reads += u32::from(asked == Read);
             if asked == Read && reads == 2 { Refuse(Refusal::FUTURE_REVISION) } else { Serve }
         });
-        let watcher = client_of(world, &[1]).kv().watch("k", &KvWatch::prefix().with_state()).expect("a watcher");
-        assert_eq!(watcher.result().expect("no error").events.len(), 40);
+        let mut watcher = client_of(world, &[1]).kv().watch_with("k", &prefix_with_state()).expect("a watcher");
+        assert_eq!(next_result(&mut watcher).expect("no error").events.len(), 40);
     });
 }
 
 #[test]
 fn a_state_is_read_again_if_its_later_pages_are_from_a_cluster_without_keys() {
     on_cluster(|world| {
-        as_other_client(world, |client| (0..40).for_each(|n| drop(client.kv().put(format!("k{n}"), "v"))));
+        as_other_client(world, |client| (0..40).for_each(|n| drop(client.kv().put(format!("k{n}"), "v").wait())));
         let no_keys = RangeRequest { key: "absent".into(), ..RangeRequest::default() }.encode_to_vec();
         let mut reads = 0;
         treat(world, move |_, asked| {
@@ -265,8 +304,8 @@ fn a_state_is_read_again_if_its_later_pages_are_from_a_cluster_without_keys() {
                 _ => Serve,
             }
         });
-        let watcher = client_of(world, &[1]).kv().watch("k", &KvWatch::prefix().with_state()).expect("a watcher");
-        assert_eq!(watcher.result().expect("no error").events.len(), 40);
+        let mut watcher = client_of(world, &[1]).kv().watch_with("k", &prefix_with_state()).expect("a watcher");
+        assert_eq!(next_result(&mut watcher).expect("no error").events.len(), 40);
     });
 }
 
@@ -274,13 +313,12 @@ fn a_state_is_read_again_if_its_later_pages_are_from_a_cluster_without_keys() {
 fn a_large_state_is_compared_if_its_count_has_left_time_for_a_restore() {
     on_cluster(|world| {
         as_other_client(world, |client| {
-            let keys: Vec<_> = (0..50_001).map(|n| format!("k{n}")).collect();
-            client.kv().put_many(&keys, &vec!["v"; keys.len()], &KvPut::default()).expect("the keys");
+            client.kv().put_many((0..50_001).map(|n| (format!("k{n}"), "v"))).wait().expect("the keys");
         });
         world.etcd.intercept(|request| if Asked::of(request) == Read { ServeAfter(ms(600)) } else { Serve });
-        let watcher = client_of(world, &[1]).kv().watch("k", &KvWatch::prefix().with_state()).expect("a watcher");
-        assert_eq!(watcher.result().expect("no error").events.len(), 50_001);
-        watcher.next_within(10_000).expect_err("no event");
+        let mut watcher = client_of(world, &[1]).kv().watch_with("k", &prefix_with_state()).expect("a watcher");
+        assert_eq!(next_result(&mut watcher).expect("no error").events.len(), 50_001);
+        watcher.next().timeout(ms(10_000)).wait().expect_err("no event");
         let requests = world.etcd.requests();
         let mut reads = requests.iter().filter(|request| Asked::of(request) == Read).map(decode::<RangeRequest>);
         assert!(reads.any(|read| read.min_mod_revision > 0), "no read has asked for newer keys");

@@ -1,8 +1,6 @@
 //! Trouble that concerns one request, one watcher or one endpoint, and must not reach the others.
 
-use etcd_test_harness::KvWatch;
-use etcd_test_harness::capi::refusal_codes::*;
-use etcd_test_harness::capi::status::*;
+use etcd_client::{ApiCode, ErrorKind};
 use etcd_test_simulation::etcd::Refusal;
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::machine::{Process, now};
@@ -21,8 +19,11 @@ fn a_check_that_a_proxy_cannot_deliver_is_sent_again() {
             WatchProbe if streams.next() == Some(0) => Refuse(undelivered),
             _ => Serve,
         });
-        let watcher = client_of(world, &[1]).kv().watch("k", &KvWatch::default()).expect("a watcher");
-        assert_eq!(watcher.next_within(35_000).expect_err("no event").status, ETCD_ERR_DEADLINE_EXCEEDED);
+        let mut watcher = client_of(world, &[1]).kv().watch("k").expect("a watcher");
+        assert_eq!(
+            watcher.next().timeout(ms(35_000)).wait().expect_err("no event").kind(),
+            ErrorKind::DeadlineExceeded
+        );
         assert_eq!(times_of(world, WatchFrom(0)).len(), 1);
     });
 }
@@ -32,14 +33,20 @@ fn a_watcher_whose_key_is_too_large_fails_alone() {
     for starts_first in [false, true] {
         on_cluster(move |world| {
             let client = client_of(world, &[1]);
-            let watch = |key: &str| client.kv().watch(key, &KvWatch::default()).expect("a watcher");
-            let (small, large) = (watch("k"), watch(&"k".repeat(3 << 20)));
+            let watch = |key: &str| client.kv().watch(key).expect("a watcher");
+            let (mut small, mut large) = (watch("k"), watch(&"k".repeat(3 << 20)));
             if !starts_first {
-                small.ready().expect("a watch");
+                small.ready().wait().expect("a watch");
             }
             while now() < ms(20_000) {
-                assert_eq!(large.result().expect_err("a refusal").api_code, ETCD_API_REQUEST_TOO_LARGE);
-                assert_eq!(small.next_within(500).expect_err("no event").status, ETCD_ERR_DEADLINE_EXCEEDED);
+                assert_eq!(
+                    next_result(&mut large).expect_err("a refusal").api_code(),
+                    Some(ApiCode::REQUEST_TOO_LARGE)
+                );
+                assert_eq!(
+                    small.next().timeout(ms(500)).wait().expect_err("no event").kind(),
+                    ErrorKind::DeadlineExceeded
+                );
             }
             let connections = world.etcd.requests().iter().map(|request| request.connection).max();
             assert!(connections < Some(5), "the stream broke again and again: {connections:?}");
@@ -52,11 +59,14 @@ fn an_endpoint_that_failed_a_while_ago_is_tried_again_before_an_outage_is_report
     on_cluster(|world| {
         Outage::Down.strike(world, 1);
         treat_at(world, &[2], QuorumCheck, Ignore);
-        let watcher = client_of(world, &[1, 2]).kv().watch("k", &KvWatch::default()).expect("a watcher");
-        watcher.ready().expect("a watch");
+        let mut watcher = client_of(world, &[1, 2]).kv().watch("k").expect("a watcher");
+        watcher.ready().wait().expect("a watch");
         sleep(ms(100));
         Process::WORLD.enter(|| world.etcd.start_again(1));
-        assert_eq!(watcher.next_within(20_000).expect_err("no event").status, ETCD_ERR_DEADLINE_EXCEEDED);
+        assert_eq!(
+            watcher.next().timeout(ms(20_000)).wait().expect_err("no event").kind(),
+            ErrorKind::DeadlineExceeded
+        );
     });
 }
 
@@ -65,8 +75,8 @@ fn an_outage_is_reported_if_that_endpoint_still_fails() {
     on_cluster(|world| {
         Outage::Down.strike(world, 1);
         treat_at(world, &[2], QuorumCheck, Ignore);
-        let watcher = client_of(world, &[1, 2]).kv().watch("k", &KvWatch::default()).expect("a watcher");
-        let failure = watcher.next_within(8000).expect_err("both fail");
-        assert_eq!((failure.status, failure.list.len()), (ETCD_ERR_CLUSTER, 2));
+        let mut watcher = client_of(world, &[1, 2]).kv().watch("k").expect("a watcher");
+        let failure = watcher.next().timeout(ms(8000)).wait().expect_err("both fail");
+        assert_eq!((failure.kind(), failure.list().len()), (ErrorKind::Cluster, 2));
     });
 }

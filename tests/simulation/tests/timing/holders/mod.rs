@@ -9,15 +9,20 @@ mod restores;
 
 use std::time::Duration;
 
-use etcd_test_harness::{Client, Session};
+use etcd_client::Client;
+use etcd_client::coordination::{LockOptions, Session};
 use etcd_test_simulation::etcd::KeyRange;
 use etcd_test_simulation::world::World;
 
-const TTL_MS: i64 = 30_000;
-const HOUR_MS: i64 = 3_600_000;
+const TTL: Duration = Duration::from_secs(30);
+const HOUR: Duration = Duration::from_hours(1);
 
-fn session(client: &Client, ttl_ms: i64) -> Session {
-    client.session(None, ttl_ms).expect("a session")
+fn session(client: &Client, ttl: Duration) -> Session {
+    client.session(ttl).wait().expect("a session")
+}
+
+fn as_reader() -> LockOptions {
+    LockOptions::new().shared(true)
 }
 
 /// The values of the keys below a prefix, in the order of their creation.

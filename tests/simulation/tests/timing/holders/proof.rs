@@ -1,7 +1,7 @@
 //! A renewal counts only if no other leader had been elected when it was sent.
 
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Context, Set};
+use etcd_client::ErrorKind;
+use etcd_client::keys::SetOptions;
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::etcd::{Refusal, Version};
 use etcd_test_simulation::front::Front;
@@ -35,8 +35,8 @@ fn has_asked_deposed(world: &World) -> bool {
 fn behind_proxy(test: fn(&World, &Client)) {
     let reached_deposed = [0, 1, 2].map(|shift| {
         simulate(Setup { front: Front::Proxy, ..Setup::default() }, move |world| {
-            let client = world.config().build();
-            (0..shift).for_each(|_| drop(client.kv().get("shift")));
+            let client = Client::new(world.config()).expect("a client");
+            (0..shift).for_each(|_| drop(client.kv().get("shift").wait()));
             test(world, &client);
             has_asked_deposed(world)
         })
@@ -44,19 +44,20 @@ fn behind_proxy(test: fn(&World, &Client)) {
     assert!(reached_deposed.contains(&true));
 }
 
-/// How long the new leader keeps a lease, in milliseconds. It reports whole seconds.
-fn left_at_leader_ms(world: &World, lease: i64) -> i64 {
+/// How long the new leader keeps a lease. It reports whole seconds.
+fn left_at_leader(world: &World, lease: i64) -> Duration {
     let config = world.config_for(&[Host::Member(world.etcd.leader()).url()]);
-    let asking = World::start_process(1).spawn_thread(move || config.build().lease_get(None, lease, false));
-    asking.join().expect("the lease").ttl_ms + 999
+    let asking =
+        World::start_process(1).spawn_thread(move || Client::new(config).expect("a client").leases().get(lease).wait());
+    asking.join().expect("the lease").ttl + ms(999)
 }
 
 #[test]
 fn a_renewal_by_a_deposed_leader_does_not_extend_a_session() {
     on_cluster(|world| {
-        let session = session(&client_of(world, &[0]), TTL_MS);
+        let session = session(&client_of(world, &[0]), TTL);
         depose_leader(world);
-        session.context(None).wait(60_000);
+        session.context().wait_timeout(ms(60_000)).expect("a wait");
         assert_eq!((times_of(world, Renew)[0], now()), (ms(10_000), ms(28_000)));
     });
 }
@@ -64,12 +65,12 @@ fn a_renewal_by_a_deposed_leader_does_not_extend_a_session() {
 #[test]
 fn a_read_at_another_member_does_not_vouch_for_a_deposed_leader() {
     behind_proxy(|world, client| {
-        let session = session(client, TTL_MS);
+        let session = session(client, TTL);
         depose_leader(world);
         sleep_until(ms(10_500));
-        assert!(session.left_ms() + 2000 <= left_at_leader_ms(world, session.lease()));
+        assert!(session.time_left() + ms(2000) <= left_at_leader(world, session.lease()));
         sleep_until(ms(60_000));
-        assert_eq!(session.status(), ETCD_OK);
+        session.check().expect("it is held");
     });
 }
 
@@ -77,16 +78,16 @@ fn a_read_at_another_member_does_not_vouch_for_a_deposed_leader() {
 fn a_single_renewal_and_a_resume_need_the_same_proof() {
     on_cluster(|world| {
         let client = client_of(world, &[0]);
-        let lease = client.lease_grant(None, TTL_MS, 0).expect("a lease").id;
+        let lease = client.leases().grant(TTL).wait().expect("a lease").id;
         depose_leader(world);
-        let (renewal, resume) = (client.lease_keep_alive_async(None, lease), client.resume_session_async(None, lease));
-        assert!(renewal.completed().take_lease().is_err() && resume.completed().take_session().is_err());
+        let (renewal, resume) = (client.leases().keep_alive(lease).start(), client.resume_session(lease).start());
+        assert!(renewal.wait().is_err() && resume.wait().is_err());
     });
     behind_proxy(|world, client| {
-        let lease = client.lease_grant(None, TTL_MS, 0).expect("a lease").id;
+        let lease = client.leases().grant(TTL).wait().expect("a lease").id;
         depose_leader(world);
-        if client.lease_keep_alive(Some(&Context::with_timeout_ms(500)), lease).is_ok() {
-            assert!(left_at_leader_ms(world, lease) >= TTL_MS - 500);
+        if client.leases().keep_alive(lease).timeout(ms(500)).wait().is_ok() {
+            assert!(left_at_leader(world, lease) >= TTL - ms(500));
         }
     });
 }
@@ -96,18 +97,19 @@ fn a_refresh_does_not_rely_on_a_deposed_leader() {
     // The renewal, the question for its keys and the write go to three members, so only one order gets that far.
     let refreshed = [0, 1, 2].map(|shift| {
         simulate(Setup { front: Front::Proxy, ..Setup::default() }, move |world| {
-            let (client, options) = (world.config().build(), Set { ttl_ms: Some(TTL_MS), ..Set::default() });
-            client.set_with(None, "/k", "v", &options).expect("a key");
-            let refresh = Set { refresh: true, no_value_on_success: true, ..options };
+            let client = Client::new(world.config()).expect("a client");
+            let options = SetOptions::new().ttl(TTL);
+            client.keys().set_with("/k", "v", &options).wait().expect("a key");
+            let refresh = options.refresh(true).no_value_on_success(true);
             // The second one leaves a lease to reuse.
             for _ in 0..2 {
-                client.set_with(None, "/k", "", &refresh).expect("a refresh");
+                client.keys().set_with("/k", "", &refresh).wait().expect("a refresh");
             }
-            (0..shift).for_each(|_| drop(client.kv().get("shift")));
+            (0..shift).for_each(|_| drop(client.kv().get("shift").wait()));
             depose_leader(world);
-            let result = client.set_with(Some(&Context::with_timeout_ms(500)), "/k", "", &refresh);
+            let result = client.keys().set_with("/k", "", &refresh).timeout(ms(500)).wait();
             let lease = world.etcd.store().all_changes().last().expect("the key").lease;
-            assert!(result.is_err() || left_at_leader_ms(world, lease) >= TTL_MS - 500);
+            assert!(result.is_err() || left_at_leader(world, lease) >= TTL - ms(500));
             has_asked_deposed(world)
         })
     });
@@ -129,12 +131,12 @@ fn a_user_who_may_read_no_key_gets_the_proof_in_another_way() {
                     true => Refuse(Refusal::PERMISSION_DENIED),
                     false => Serve,
                 });
-                let session = session(&client_of(world, &[0]), TTL_MS);
+                let session = session(&client_of(world, &[0]), TTL);
                 if is_deposed {
                     depose_leader(world);
                 }
                 sleep_until(ms(10_500));
-                assert_eq!(session.left_ms(), if is_deposed { 17_500 } else { 27_500 });
+                assert_eq!(session.time_left(), ms(if is_deposed { 17_500 } else { 27_500 }));
                 assert_eq!(&*world.etcd.requests().last().expect("a request").method, witness);
             });
         }
@@ -145,7 +147,7 @@ fn a_user_who_may_read_no_key_gets_the_proof_in_another_way() {
 fn one_read_confirms_all_renewals_before_it() {
     on_cluster(|world| {
         let client = client_of(world, &[0]);
-        let _sessions: Vec<_> = (0..300).map(|_| session(&client, TTL_MS)).collect();
+        let _sessions: Vec<_> = (0..300).map(|_| session(&client, TTL)).collect();
         sleep_until(ms(25_000));
         assert_eq!(times_of(world, QuorumCheck), [ms(10_000), ms(20_000)]);
     });
@@ -157,10 +159,10 @@ fn an_unanswered_read_is_sent_again_on_the_same_connection() {
     on_cluster(|world| {
         let mut first = Some(Ignore);
         treat(world, move |_, asked| if asked == QuorumCheck { first.take().unwrap_or(Serve) } else { Serve });
-        let session = session(&client_of(world, &[0]), TTL_MS);
+        let session = session(&client_of(world, &[0]), TTL);
         sleep_until(ms(11_500));
         assert_eq!(times_of(world, QuorumCheck), [ms(10_000), ms(11_000)]);
-        assert_eq!((times_of(world, Renew), session.left_ms()), (vec![ms(10_000)], 26_500));
+        assert_eq!((times_of(world, Renew), session.time_left()), (vec![ms(10_000)], ms(26_500)));
     });
 }
 
@@ -168,7 +170,7 @@ fn an_unanswered_read_is_sent_again_on_the_same_connection() {
 fn a_silent_stream_gets_a_rival_after_ten_seconds_however_long_the_ttl_is() {
     on_cluster(|world| {
         treat_at(world, &[0], Renew, Ignore);
-        let _session = session(&client_of(world, &[0, 1]), 300_000);
+        let _session = session(&client_of(world, &[0, 1]), seconds(300));
         sleep_until(seconds(150));
         let [(first, 0), (second, 1)] = asked_for(world, Renew)[..] else { panic!("{:?}", asked(world)) };
         assert_eq!(second - first, seconds(10));
@@ -180,10 +182,10 @@ fn renewals_move_to_another_address_of_a_name() {
     for treatment in [Ignore, Refuse(Refusal::NO_LEADER)] {
         simulate(Setup { front: Front::Name, ..Setup::default() }, move |world| {
             treat_at(world, &[0], Renew, treatment);
-            let session = session(&world.config().build(), TTL_MS);
+            let session = session(&Client::new(world.config()).expect("a client"), TTL);
             sleep_until(seconds(21));
             let members: Vec<_> = asked_for(world, Renew).into_iter().map(|(_, member)| member).collect();
-            assert_eq!((&members[..2], session.left_ms() > 20_000), (&[0, 1][..], true));
+            assert_eq!((&members[..2], session.time_left() > ms(20_000)), (&[0, 1][..], true));
         });
     }
 }
@@ -193,8 +195,8 @@ fn a_keep_alive_of_a_key_notices_a_suspend() {
     on_cluster(|world| {
         let (client, process) = (client_of(world, &[0]), Process::current());
         let futures = ["/a", "/b", "/c"].map(|key| {
-            client.set(key, "v").expect("a key");
-            client.keep_key_alive_async(None, key, "", 60_000)
+            client.keys().set(key, "v").wait().expect("a key");
+            client.keys().keep_alive(key, "", ms(60_000)).start()
         });
         sleep(ms(1000));
         Process::WORLD.spawn(async move {
@@ -202,7 +204,7 @@ fn a_keep_alive_of_a_key_notices_a_suspend() {
             machine::sleep(seconds(55)).await;
             process.wake_up();
         });
-        assert_eq!(futures.map(|future| future.failure().status), [ETCD_ERR_LEASE_LOST; 3]);
+        assert_eq!(futures.map(|future| future.wait().expect_err("a loss").kind()), [ErrorKind::LeaseLost; 3]);
         assert!(now() <= ms(56_250), "{:?}", now());
     });
 }

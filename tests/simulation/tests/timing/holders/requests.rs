@@ -1,9 +1,7 @@
 //! Each request of a lock has a time limit, and a request that fails leaves nothing behind.
 
-use std::rc::Rc;
-
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Context, KvPut, Txn};
+use etcd_client::kv::{PutOptions, Txn};
+use etcd_client::{ApiCode, Context, ErrorKind};
 use etcd_test_simulation::etcd::Refusal;
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::machine::{self, Process, now};
@@ -19,29 +17,29 @@ const NO_SPACE: Refusal = Refusal { grpc_code: 8, message: "etcdserver: mvcc: da
 // The member answers everything else, so its connection is not silent.
 #[test]
 fn no_limit_is_only_for_the_wait_in_the_queue() {
-    type Call = fn(&Client, &Session, &Context) -> Option<i32>;
+    type Call = fn(&Client, &Session, &Context) -> Option<ErrorKind>;
     let calls: [(Asked, Call); 5] = [
-        (Write, |_, session, context| session.acquire(Some(context), "free", "").err().map(|error| error.status)),
-        (Grant, |client, _, context| client.lock(Some(context), "free", "", 0).err().map(|error| error.status)),
-        (Grant, |client, _, context| client.session(Some(context), 0).err().map(|error| error.status)),
-        (Read, |client, _, context| client.lock_observe(Some(context), "free", 0).err().map(|error| error.status)),
+        (Write, |_, session, context| error_kind(session.lock("free").context(context).wait())),
+        (Grant, |client, _, context| error_kind(client.lock("free").context(context).wait())),
+        (Grant, |client, _, context| error_kind(client.session(Duration::ZERO).context(context).wait())),
+        (Read, |client, _, context| error_kind(client.observe_lock("free", 0).context(context).wait())),
         (Write, |_, session, context| {
-            let lock = session.acquire(None, "held", "").expect("the lock");
-            lock.release(Some(context)).err().map(|error| error.status)
+            let lock = session.lock("held").wait().expect("the lock");
+            error_kind(lock.release().context(context).wait())
         }),
     ];
     for (number, (kind, call)) in calls.into_iter().enumerate() {
         on_cluster(move |world| {
-            let client = client_with(world, &[0], |config| config.request_timeout_ms(700));
-            let (session, mut served) = (session(&client, HOUR_MS), 0..usize::from(number == 4));
+            let client = client_with(world, &[0], |config| config.request_timeout(ms(700)));
+            let (session, mut served) = (session(&client, HOUR), 0..usize::from(number == 4));
             treat(world, move |_, asked| if asked == kind && served.next().is_none() { Ignore } else { Serve });
-            let context = Rc::new(Context::new());
+            let context = Context::new();
             let watchdog = context.clone();
             Process::current().spawn(async move {
                 machine::sleep(seconds(60)).await;
                 watchdog.cancel();
             });
-            assert_eq!(call(&client, &session, &context), Some(ETCD_ERR_CLUSTER), "call {number}");
+            assert_eq!(call(&client, &session, &context), Some(ErrorKind::Cluster), "call {number}");
             assert!((ms(700)..=ms(950)).contains(&now()), "call {number}: {:?}", now());
         });
     }
@@ -51,12 +49,12 @@ fn no_limit_is_only_for_the_wait_in_the_queue() {
 fn a_detached_lock_is_no_fence() {
     on_cluster(|world| {
         let client = client_of(world, &[0]);
-        let session = session(&client, TTL_MS);
-        let lock = session.acquire(None, "job", "").expect("the lock");
-        assert_eq!(session.detach(), ETCD_OK);
-        let put = client.kv().put_fenced("result", "put", &KvPut::default(), &lock);
-        let commit = client.kv().commit(&Txn::new().put("result", "commit").set_lock(&lock));
-        assert_eq!([put, commit].map(|result| result.err().map(|error| error.status)), [Some(ETCD_ERR_CLOSED); 2]);
+        let session = session(&client, TTL);
+        let lock = session.lock("job").wait().expect("the lock");
+        session.detach().expect("detached");
+        let put = client.kv().put_with("result", "put", &PutOptions::new().lock(&lock)).wait();
+        let commit = client.kv().commit(&Txn::new().put("result", "commit").lock(&lock)).wait();
+        assert_eq!([error_kind(put), error_kind(commit)], [Some(ErrorKind::Closed); 2]);
         assert_eq!(values(world, "result"), [""; 0]);
     });
 }
@@ -65,11 +63,11 @@ fn a_detached_lock_is_no_fence() {
 fn a_grant_that_is_applied_after_its_revocation_is_revoked_again() {
     on_cluster(|world| {
         let client = client_of(world, &[1]);
-        client.kv().get("k").expect("a connection");
+        client.kv().get("k").wait().expect("a connection");
         let held_up = network::Condition::OneWay { from: network::Host::Member(1), to: network::Host::Member(0) };
         let held_up = held_up.impose();
         treat_at(world, &[1], Revoke, Refuse(Refusal::LEASE_NOT_FOUND));
-        assert!(client.session(Some(&Context::with_timeout_ms(100)), HOUR_MS).is_err());
+        assert!(client.session(HOUR).timeout(ms(100)).wait().is_err());
         sleep(ms(100));
         held_up.lift();
         treat(world, |_, _| Serve);
@@ -87,9 +85,9 @@ fn a_copy_of_a_grant_that_is_applied_late_is_revoked_only_if_its_session_has_end
             let held_up = network::Condition::OneWay { from: network::Host::Member(1), to: network::Host::Member(0) };
             let held_up = held_up.impose();
             let client = client_of(world, &[1, 2]);
-            let session = client.session(None, HOUR_MS).expect("a session");
+            let session = client.session(HOUR).wait().expect("a session");
             if has_ended {
-                session.close(None).expect("a revocation");
+                session.close().wait().expect("a revocation");
             }
             sleep(ms(100));
             held_up.lift();
@@ -105,7 +103,7 @@ fn a_copy_of_a_grant_that_is_applied_late_is_revoked_only_if_its_session_has_end
 fn a_lease_that_was_granted_once_is_revoked_once() {
     on_cluster(|world| {
         let client = client_of(world, &[1, 2]);
-        client.session(None, HOUR_MS).expect("a session").close(None).expect("a revocation");
+        client.session(HOUR).wait().expect("a session").close().wait().expect("a revocation");
         sleep(seconds(10));
         assert_eq!(times_of(world, Revoke).len(), 1);
     });
@@ -115,12 +113,12 @@ fn a_lease_that_was_granted_once_is_revoked_once() {
 fn a_grant_whose_connection_breaks_is_revoked() {
     on_cluster(|world| {
         let client = client_of(world, &[1]);
-        client.kv().get("k").expect("a connection");
+        client.kv().get("k").wait().expect("a connection");
         world.etcd.change_lag(1, |_| seconds(1));
-        let future = client.session_async(None, HOUR_MS);
+        let future = client.session(HOUR).start();
         sleep(ms(100));
         world.etcd.kill(1);
-        assert_eq!(future.completed().take_session().expect_err("no session").status, ETCD_ERR_CLUSTER);
+        assert_eq!(future.wait().expect_err("no session").kind(), ErrorKind::Cluster);
         assert_eq!(world.etcd.cluster().state.leases.len(), 1);
         sleep(seconds(2));
         world.etcd.start_again(1);
@@ -142,16 +140,17 @@ fn fill_store(world: &World, deletes: etcd_test_simulation::etcd::Treatment) {
 fn a_lock_is_handed_over_in_a_full_store() {
     on_cluster(|world| {
         let client = client_of(world, &[0]);
-        let own = client.lock(None, "job", "own", TTL_MS).expect("the lock");
-        let sessions = [(); 3].map(|()| session(&client, TTL_MS));
-        let waiters = sessions.each_ref().map(|session| session.acquire_async(None, "job", "waiter"));
+        let own = client.lock_with("job", &lasting(TTL).value("own")).wait().expect("the lock");
+        let sessions = [(); 3].map(|()| session(&client, TTL));
+        let [first, second, third] =
+            sessions.each_ref().map(|session| session.lock_with("job", &LockOptions::new().value("waiter")).start());
         sleep(ms(100));
         fill_store(world, Serve);
-        own.release(None).expect("released");
-        waiters[0].finish_lock().expect("the lock").release(None).expect("released");
-        drop(waiters[1].finish_lock().expect("the lock"));
-        assert_eq!(waiters[2].finish_lock().expect("the lock").status(), ETCD_OK);
-        assert_eq!(sessions.each_ref().map(Session::status), [ETCD_OK; 3]);
+        own.release().wait().expect("released");
+        first.wait().expect("the lock").release().wait().expect("released");
+        drop(second.wait().expect("the lock"));
+        third.wait().expect("the lock").check().expect("it is held");
+        assert_eq!(sessions.each_ref().map(|session| error_kind(session.check())), [None; 3]);
     });
 }
 
@@ -159,11 +158,11 @@ fn a_lock_is_handed_over_in_a_full_store() {
 #[test]
 fn a_plain_delete_without_an_answer_ends_the_session() {
     on_cluster(|world| {
-        let session = session(&client_of(world, &[0]), TTL_MS);
-        let lock = session.acquire(None, "job", "").expect("the lock");
+        let session = session(&client_of(world, &[0]), TTL);
+        let lock = session.lock("job").wait().expect("the lock");
         fill_store(world, Ignore);
-        assert!(lock.release(None).is_err());
-        assert_eq!(session.status(), ETCD_ERR_LEASE_LOST);
+        assert!(lock.release().wait().is_err());
+        assert_eq!(error_kind(session.check()), Some(ErrorKind::LeaseLost));
     });
 }
 
@@ -171,29 +170,29 @@ fn a_plain_delete_without_an_answer_ends_the_session() {
 fn a_waiter_whose_session_is_lost_is_told_to_ask_again() {
     on_cluster(|world| {
         let client = client_of(world, &[0]);
-        let _held = session(&client, HOUR_MS).acquire(None, "job", "").expect("the lock");
-        let (waiting, process) = (session(&client, TTL_MS), Process::current());
-        let waiter = waiting.acquire_async(None, "job", "");
+        let _held = session(&client, HOUR).lock("job").wait().expect("the lock");
+        let (waiting, process) = (session(&client, TTL), Process::current());
+        let waiter = waiting.lock("job").start();
         sleep(ms(1000));
         Process::WORLD.spawn(async move {
             process.suspend();
             machine::sleep(seconds(55)).await;
             process.wake_up();
         });
-        let failure = waiter.failure();
-        assert_eq!(failure.status, ETCD_ERR_LEASE_LOST);
-        assert!(failure.message.contains("acquire the lock again with a new session"), "{}", failure.message);
+        let failure = waiter.wait().expect_err("a loss");
+        assert_eq!(failure.kind(), ErrorKind::LeaseLost);
+        assert!(failure.to_string().contains("acquire the lock again with a new session"), "{failure}");
     });
 }
 
 #[test]
 fn a_value_that_is_too_large_is_sent_again_only_on_request() {
     on_cluster(|world| {
-        let registration = client_of(world, &[0]).register("service", vec![b'x'; 1_600_000], TTL_MS).expect("started");
+        let registration = client_of(world, &[0]).register("service", vec![b'x'; 1_600_000], TTL).expect("started");
         sleep(seconds(60));
         assert_eq!(times_of(world, Write).len(), 1);
-        assert_eq!(registration.wait(None).expect_err("too large").api_code, 1010);
-        assert_eq!(registration.set_value("small"), ETCD_OK);
+        assert_eq!(registration.confirm().wait().expect_err("too large").api_code(), Some(ApiCode::REQUEST_TOO_LARGE));
+        registration.set_value("small").expect("a new value");
         sleep(ms(1));
         assert_eq!(values(world, "service"), ["small"]);
     });
@@ -201,16 +200,16 @@ fn a_value_that_is_too_large_is_sent_again_only_on_request() {
 
 /// Returns a session that has released "job" after a request for it was lost, and the key that this request would create.
 fn with_lost_enqueue(world: &World, client: &Client) -> (Session, String) {
-    let (session, mut lost) = (session(client, HOUR_MS), 0..1);
+    let (session, mut lost) = (session(client, HOUR), 0..1);
     treat(world, move |_, asked| if asked == Write && lost.next().is_some() { Ignore } else { Serve });
-    session.acquire(None, "job", "").expect("the second copy").release(None).expect("a release");
+    session.lock("job").wait().expect("the second copy").release().wait().expect("a release");
     let key = format!("job/{:x}", session.lease());
     (session, key)
 }
 
 fn arrive_late(world: &World, session: &Session, key: String) {
-    let options = KvPut { lease: Some(session.lease()), ..KvPut::default() };
-    as_other_client(world, move |other| other.kv().put_with(key, "late", &options).expect("a put"));
+    let options = PutOptions::new().lease(session.lease());
+    as_other_client(world, move |other| other.kv().put_with(key, "late", &options).wait().expect("a put"));
 }
 
 #[test]
@@ -241,7 +240,7 @@ fn a_lock_does_not_take_over_a_late_entry_whose_delete_is_on_its_way() {
         arrive_late(world, &session, key);
         let late_revision = world.etcd.cluster().revision_at(now());
         sleep(ms(100));
-        assert!(session.acquire(None, "job", "").expect("the lock").revision() > late_revision);
+        assert!(session.lock("job").wait().expect("the lock").revision() > late_revision);
     });
 }
 
@@ -250,9 +249,9 @@ fn locks_with_sessions_of_their_own_ask_for_32_leases_at_a_time() {
     on_cluster(|world| {
         treat_at(world, &[0], Grant, ServeAfter(ms(100)));
         let client = client_of(world, &[0]);
-        let locks: Vec<_> = (0..100).map(|number| client.lock_async(format!("job{number}"))).collect();
+        let locks: Vec<_> = (0..100).map(|number| client.lock(format!("job{number}")).start()).collect();
         sleep(ms(50));
         assert_eq!(times_of(world, Grant).len(), 32);
-        locks.into_iter().for_each(|lock| drop(lock.finish_lock().expect("a lock")));
+        succeed(locks);
     });
 }

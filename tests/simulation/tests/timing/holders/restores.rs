@@ -2,9 +2,8 @@
 
 use std::iter;
 
-use etcd_test_harness::capi::recipes::lock::ETCD_LOCK_SHARED;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{KvPut, Txn};
+use etcd_client::ErrorKind;
+use etcd_client::kv::{PutOptions, Txn};
 use etcd_test_simulation::machine::now;
 use etcd_test_simulation::network::{Condition, Host};
 use etcd_test_simulation::world::sleep;
@@ -37,9 +36,9 @@ fn restore(world: &World, copied_at: Duration, meanwhile: impl FnOnce()) {
 #[test]
 fn a_registration_replaces_a_restored_value() {
     on_cluster(|world| {
-        let registration = client_of(world, &[1]).register("service", "old", HOUR_MS).expect("a registration");
+        let registration = client_of(world, &[1]).register("service", "old", HOUR).expect("a registration");
         let copied_at = copy();
-        assert_eq!(registration.set_value("new"), ETCD_OK);
+        registration.set_value("new").expect("a new value");
         restore(world, copied_at, || assert_eq!(values(world, "service"), ["old"]));
         assert_eq!(values(world, "service"), ["new"]);
     });
@@ -49,18 +48,20 @@ fn a_registration_replaces_a_restored_value() {
 fn a_session_removes_the_restored_entries_of_locks_that_it_has_released() {
     on_cluster(|world| {
         let client = client_of(world, &[1]);
-        let session = session(&client, HOUR_MS);
-        let acquire = |name: &str| session.acquire(None, format!("job/{name}"), name).expect("the lock");
-        let [released, freed, again, kept] = ["released", "freed", "again", "kept"].map(acquire);
-        let leased = KvPut { lease: Some(session.lease()), ..KvPut::default() };
-        client.kv().put_with(format!("job/data/{:x}", session.lease()), "data", &leased).expect("a put");
+        let session = session(&client, HOUR);
+        let acquire = |name: &str| {
+            session.lock_with(format!("job/{name}"), &LockOptions::new().value(name)).wait().expect("the lock")
+        };
+        let [released, dropped, again, kept] = ["released", "dropped", "again", "kept"].map(acquire);
+        let leased = PutOptions::new().lease(session.lease());
+        client.kv().put_with(format!("job/data/{:x}", session.lease()), "data", &leased).wait().expect("a put");
         let copied_at = copy();
-        released.release(None).expect("released");
-        drop((freed, again));
+        released.release().wait().expect("released");
+        drop((dropped, again));
         let again = acquire("again");
         restore(world, copied_at, || assert_eq!(values(world, "job/").len(), 5));
         assert_eq!(values(world, "job/"), ["kept", "data"]);
-        assert_eq!([again.status(), kept.status()], [ETCD_ERR_LEASE_LOST, ETCD_OK]);
+        assert_eq!([error_kind(again.check()), error_kind(kept.check())], [Some(ErrorKind::LeaseLost), None]);
     });
 }
 
@@ -68,44 +69,47 @@ fn a_session_removes_the_restored_entries_of_locks_that_it_has_released() {
 fn a_lock_behind_a_restored_entry_is_lost_and_its_fence_fails_before_the_holder_knows() {
     on_cluster(|world| {
         let client = client_of(world, &[1]);
-        let first = client.lock(None, "job", "first", HOUR_MS).expect("the lock");
-        let session = session(&client, HOUR_MS);
-        let waiter = session.acquire_async(None, "job", "second");
+        let first = client.lock_with("job", &lasting(HOUR).value("first")).wait().expect("the lock");
+        let session = session(&client, HOUR);
+        let waiter = session.lock_with("job", &LockOptions::new().value("second")).start();
         let copied_at = copy();
-        first.release(None).expect("released");
-        let second = waiter.finish_lock().expect("the lock");
-        let fenced = Txn::new().put("result", "stale").set_lock(&second);
+        first.release().wait().expect("released");
+        let second = waiter.wait().expect("the lock");
+        let fenced = Txn::new().put("result", "stale").lock(&second);
         restore(world, copied_at, || {
-            let result = as_other_client(world, move |client| client.kv().commit(&fenced));
-            assert_eq!((result.err().map(|error| error.status), second.status()), (Some(ETCD_ERR_LEASE_LOST), ETCD_OK));
+            let result = as_other_client(world, move |client| client.kv().commit(&fenced).wait());
+            assert_eq!((error_kind(result), error_kind(second.check())), (Some(ErrorKind::LeaseLost), None));
         });
-        assert_eq!((second.status(), values(world, "job/")), (ETCD_ERR_LEASE_LOST, vec!["first".to_owned()]));
+        assert_eq!(
+            (error_kind(second.check()), values(world, "job/")),
+            (Some(ErrorKind::LeaseLost), vec!["first".to_owned()])
+        );
     });
 }
 
 #[test]
 fn a_restore_displaces_a_reader_only_by_a_writer() {
-    for (flags, status) in [(0, ETCD_ERR_LEASE_LOST), (ETCD_LOCK_SHARED, ETCD_OK)] {
+    for (is_shared, expected) in [(false, Some(ErrorKind::LeaseLost)), (true, None)] {
         on_cluster(move |world| {
             let client = client_of(world, &[1]);
-            let earliest = client.lock(None, "job", "", HOUR_MS).expect("the lock");
-            let sessions = [(); 2].map(|()| session(&client, HOUR_MS));
-            let first = sessions[0].acquire_with_async(None, "job", "first", flags);
+            let earliest = client.lock_with("job", &lasting(HOUR)).wait().expect("the lock");
+            let [first_session, second_session] = [(); 2].map(|()| session(&client, HOUR));
+            let first = first_session.lock_with("job", &LockOptions::new().shared(is_shared).value("first")).start();
             sleep(ms(10));
-            let second = sessions[1].acquire_with_async(None, "job", "second", ETCD_LOCK_SHARED);
+            let second = second_session.lock_with("job", &as_reader().value("second")).start();
             sleep(ms(10));
-            earliest.release(None).expect("released");
+            earliest.release().wait().expect("released");
             let copied_at = copy();
-            first.finish_lock().expect("the lock").release(None).expect("released");
+            first.wait().expect("the lock").release().wait().expect("released");
             // Its session would otherwise remove the restored entry.
-            assert_eq!(sessions[0].detach(), ETCD_OK);
-            let second = second.finish_lock().expect("the lock");
-            let fenced = Txn::new().put("result", "written").set_lock(&second);
+            first_session.detach().expect("detached");
+            let second = second.wait().expect("the lock");
+            let fenced = Txn::new().put("result", "written").lock(&second);
             restore(world, copied_at, || {
-                let result = as_other_client(world, move |client| client.kv().commit(&fenced));
-                assert_eq!(result.err().map_or(ETCD_OK, |error| error.status), status);
+                let result = as_other_client(world, move |client| client.kv().commit(&fenced).wait());
+                assert_eq!(error_kind(result), expected);
             });
-            assert_eq!(second.status(), status);
+            assert_eq!(error_kind(second.check()), expected);
         });
     }
 }
@@ -115,26 +119,28 @@ fn the_fence_of_a_reader_fails_for_a_restored_writer_that_it_did_not_watch_or_th
     for is_resumed in [false, true] {
         on_cluster(move |world| {
             let client = client_of(world, &[1]);
-            let writer = client.lock(None, "job", "", HOUR_MS).expect("the lock");
-            let leaving: Vec<_> = (0..if is_resumed { 0 } else { 6 }).map(|_| client.lock_async("job")).collect();
+            let writer = client.lock_with("job", &lasting(HOUR)).wait().expect("the lock");
+            let leaving: Vec<_> = (0..if is_resumed { 0 } else { 6 }).map(|_| client.lock("job").start()).collect();
             sleep(ms(10));
-            let former = session(&client, HOUR_MS);
-            let reader = former.acquire_with_async(None, "job", "", ETCD_LOCK_SHARED);
+            let former = session(&client, HOUR);
+            let reader = former.lock_with("job", &as_reader()).start();
             sleep(ms(10));
-            drop(leaving);
             let copied_at = copy();
-            writer.release(None).expect("released");
-            let mut lock = reader.finish_lock().expect("the lock");
+            writer.release().wait().expect("released");
+            // Each of these writers gets the lock, and drops it at once.
+            succeed(leaving);
+            let mut lock = reader.wait().expect("the lock");
             if is_resumed {
-                assert_eq!(former.detach(), ETCD_OK);
-                let resumed = client.resume_session(None, former.lease()).expect("a session");
-                lock = resumed.acquire_with(None, "job", "", ETCD_LOCK_SHARED).expect("the lock");
+                let lease = former.lease();
+                former.detach().expect("detached");
+                let resumed = client.resume_session(lease).wait().expect("a session");
+                lock = resumed.lock_with("job", &as_reader()).wait().expect("the lock");
             }
-            let fenced = Txn::new().put("result", "stale").set_lock(&lock);
-            client.kv().commit(&fenced).expect("it is held");
+            let fenced = Txn::new().put("result", "stale").lock(&lock);
+            client.kv().commit(&fenced).wait().expect("it is held");
             restore(world, copied_at, || {
-                let result = as_other_client(world, move |client| client.kv().commit(&fenced));
-                assert_eq!(result.err().map(|error| error.status), Some(ETCD_ERR_LEASE_LOST));
+                let result = as_other_client(world, move |client| client.kv().commit(&fenced).wait());
+                assert_eq!(error_kind(result), Some(ErrorKind::LeaseLost));
             });
         });
     }
