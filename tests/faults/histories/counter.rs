@@ -5,8 +5,9 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::thread;
 use std::time::Instant;
 
+use etcd_client::{Client, Context};
 use etcd_test_checker::{Clock, counters};
-use etcd_test_harness::{Config, Context};
+use etcd_test_clients::{PATIENT, ValueText, config};
 use etcd_test_load::counter_calls::Form;
 use etcd_test_support::{EtcdCluster, EtcdServer, ProxyKind, ReverseProxy, wait_until};
 
@@ -15,7 +16,6 @@ use crate::settings::{self, Seed};
 use crate::updaters::{self, COUNTER, Updater};
 
 const THREADS: usize = 16;
-const DEADLINE_MS: i64 = 60_000;
 
 /// The updates between the return of a member and the death of the next.
 const CALM_UPDATES: u64 = 200;
@@ -34,18 +34,19 @@ fn count(proxy: Option<ProxyKind>, updates: Updates) {
     let cluster = EtcdCluster::start_with(3, EtcdServer::builder().enable_v2(false).plain());
     let proxy = proxy.map(|kind| ReverseProxy::builder(kind, &cluster.endpoints()).start());
     let endpoints = proxy.as_ref().map_or(cluster.endpoints(), |proxy| vec![proxy.endpoint()]);
-    let config = || Config::new(&endpoints).receipts("receipts/");
+    let with_receipts = config(&endpoints).set("receipts", "receipts/");
+    let client = |config| Client::new(config).expect("a client");
     let clients = match updates {
-        Updates::Separate => vec![config().build()],
-        Updates::Combined => (0..2).map(|_| config().set("combine_updates", "true").build()).collect(),
+        Updates::Separate => vec![client(with_receipts)],
+        Updates::Combined => (0..2).map(|_| client(with_receipts.clone().set("combine_updates", "true"))).collect(),
     };
     let (total, done, may_end, began) = (settings::count(), AtomicU64::new(0), AtomicBool::new(false), Instant::now());
     let (seed, clock) = (Seed::choose("counter"), Clock::start());
     let work = &|thread: usize| {
         let (mut updater, mut random) = (Updater::new(clock, thread), seed.sequence(thread as u64));
         while done.load(Ordering::Relaxed) < total || !may_end.load(Ordering::Relaxed) {
-            let (context, form) = (Context::with_timeout_ms(DEADLINE_MS), Form::choose(|limit| random.below(limit)));
-            updater.call(clients[thread % clients.len()].kv_with(Some(&context)), form).expect("no call fails");
+            let (context, form) = (Context::with_timeout(PATIENT), Form::choose(|limit| random.below(limit)));
+            updater.call(clients[thread % clients.len()].kv(), Some(&context), form).expect("no call fails");
             done.fetch_add(form.raises().into(), Ordering::Relaxed);
         }
         updater.calls
@@ -75,8 +76,8 @@ fn count(proxy: Option<ProxyKind>, updates: Updates) {
     println!("{done:?} updates in {:.0?}, with {kills} kills", began.elapsed());
     let (changes, combines) = (cluster[0].oracle().v3().changes_after(1), updates == Updates::Combined);
     assert_eq!(updaters::assert_exact(calls, &changes, "", combines) > 0, combines, "whether commits were shared");
-    let counter = Config::new(&cluster.endpoints()).patient().build().kv().get(COUNTER).expect("a get");
-    assert_eq!(counters::count(counter.value()), done.into_inner() as i64);
+    let counter = client(config(&cluster.endpoints())).kv().get(COUNTER).timeout(PATIENT).wait().expect("a get");
+    assert_eq!(counters::count(counter.value_text()), done.into_inner() as i64);
 }
 
 #[test]

@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread;
 use std::time::Instant;
 
-use etcd_test_harness::Config;
+use etcd_test_clients::config;
 use etcd_test_support::{Fault as Broken, Laboratory, Skipped, wait_until};
 
 use crate::laboratory::laboratory;
@@ -149,8 +149,8 @@ pub(crate) fn drive_all(
 fn two_kills_of_the_pinned_member_strike_different_members() {
     let cluster: &Laboratory = &laboratory();
     cluster.in_client_namespace(|| {
-        let client = LoadClient::new(Config::new(&cluster.endpoints()));
-        let write = || wait_until("a write succeeds", || client.set("/pinned", "").is_ok());
+        let client = LoadClient::new(config(&cluster.endpoints()));
+        let write = || wait_until("a write succeeds", || client.keys().set("/pinned", "").wait().is_ok());
         let kill_pinned = || {
             let fault = resolved(Fault { kind: Kind::Kill, victim: Victim::Pinned }, cluster, &client);
             let killed = cluster.inject(fault).expect("a kill needs no rights");

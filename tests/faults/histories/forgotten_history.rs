@@ -3,14 +3,15 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 
+use etcd_client::Client;
 use etcd_test_checker::watch_events::{Seen, Watched};
-use etcd_test_harness::{Client, Config};
+use etcd_test_clients::config;
 use etcd_test_support::{Laboratory, Node, wait_until};
 
 use crate::faults::{Progress, StopWhenDropped};
 use crate::laboratory::laboratory;
 use crate::schedule::Lasts;
-use crate::settings::REQUEST_TIMEOUT_MS;
+use crate::settings::REQUEST_TIMEOUT;
 use crate::watch_check::{Seeing, assert_seen, start_of_watches};
 use crate::watchers::{Plan, Target, busy_key, quiet_key, write};
 
@@ -20,7 +21,7 @@ const FORGOTTEN: usize = 1100;
 const DIR: &str = "/forgotten";
 
 fn client(endpoints: &[String]) -> Client {
-    Config::new(endpoints).request_timeout_ms(REQUEST_TIMEOUT_MS).build()
+    Client::new(config(endpoints).request_timeout(REQUEST_TIMEOUT)).expect("a client")
 }
 
 /// Watchers that know the first member alone, and writers that know the others.

@@ -5,10 +5,9 @@ use std::sync::atomic::AtomicBool;
 use std::thread;
 use std::time::Instant;
 
+use etcd_client::{Client, Config, Protocol};
 use etcd_test_checker::in_order_queue::{self, Create, Entry};
 use etcd_test_checker::{Answer, Call, Clock, History, linearizability};
-use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
-use etcd_test_harness::{Client, Config};
 use etcd_test_support::Laboratory;
 
 use crate::client_log::logging;
@@ -17,7 +16,7 @@ use crate::laboratory::laboratory;
 use crate::load_client::LoadClient;
 use crate::queue::{create, entries};
 use crate::schedule::{ALL, Fault, Kind, Lasts, Step, Victim, schedule};
-use crate::settings::{REQUEST_TIMEOUT_MS, Seed};
+use crate::settings::{REQUEST_TIMEOUT, Seed};
 use crate::workload::Workload;
 
 const CREATORS: usize = 2;
@@ -25,7 +24,7 @@ const CREATORS: usize = 2;
 const TRIES: usize = 60;
 
 fn config(endpoints: &[String]) -> Config {
-    logging(Config::new(endpoints).request_timeout_ms(REQUEST_TIMEOUT_MS))
+    logging(etcd_test_clients::config(endpoints).request_timeout(REQUEST_TIMEOUT))
 }
 
 pub(crate) fn client(endpoints: &[String]) -> LoadClient {
@@ -83,7 +82,7 @@ pub(crate) fn assert_linearizable(history: &History) {
 pub(crate) fn check_at(cluster: &Laboratory, endpoints: &[String], steps: impl Iterator<Item = Step> + Send) {
     let workload = Workload::new("/keys", Seed::choose("keys"));
     let run = cluster.in_client_namespace(|| {
-        let client = LoadClient::new(config(endpoints).protocol(ETCD_PROTOCOL_V3));
+        let client = LoadClient::new(config(endpoints).protocol(Protocol::V3));
         during(&client, &workload, "/keys", |progress| drive_all(cluster, &client, steps, progress))
     });
     assert_linearizable(&run.history);
@@ -162,5 +161,5 @@ fn a_client_that_takes_no_answer_for_not_applied_is_found() {
 
 #[test]
 fn a_client_that_resends_its_sets_is_found() {
-    must_be_found("second copies", |endpoints| config(endpoints).resend_sets(true), false, |history| history);
+    must_be_found("second copies", |endpoints| config(endpoints).set("resend_sets", "true"), false, |history| history);
 }

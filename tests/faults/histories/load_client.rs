@@ -1,28 +1,36 @@
 //! The client of a load. It knows which member it uses, so that a fault can strike that one.
 
 use std::ops::Deref;
-use std::sync::Mutex;
-use std::sync::mpsc::Receiver;
+use std::sync::{Arc, Mutex};
 
-use etcd_test_harness::capi::status::ETCD_OK;
-use etcd_test_harness::{Client, Config, HookedCall};
+use etcd_client::{CallInfo, Client, Config, Error};
 
 pub(crate) struct LoadClient {
     client: Client,
-    calls: Mutex<Receiver<HookedCall>>,
+    last_answered: Arc<Mutex<Option<String>>>,
 }
 
 impl LoadClient {
     pub(crate) fn new(config: Config) -> LoadClient {
-        let (config, calls) = config.hook_without_traceparent();
-        LoadClient { client: config.build(), calls: Mutex::new(calls) }
+        let last_answered = Arc::new(Mutex::new(None));
+        let shared = Arc::clone(&last_answered);
+        let config = config.hook(move |_| {
+            let shared = Arc::clone(&shared);
+            move |call: &CallInfo, error: Option<&Error>| {
+                if error.is_none()
+                    && let Some(endpoint) = call.endpoint()
+                {
+                    *shared.lock().expect("no panic") = Some(endpoint);
+                }
+            }
+        });
+        LoadClient { client: Client::new(config).expect("a client"), last_answered }
     }
 
     /// The endpoint of the last call that has succeeded. The list of endpoints does not tell, because a failover keeps its order.
     pub(crate) fn endpoint_in_use(&self) -> String {
-        let calls = self.calls.lock().expect("the calls");
-        let endpoints = calls.try_iter().filter(|call| call.status == ETCD_OK).filter_map(|call| call.endpoint);
-        endpoints.last().expect("a call has succeeded since the last fault")
+        let endpoint = self.last_answered.lock().expect("no panic").take();
+        endpoint.expect("a call has succeeded since the last fault")
     }
 }
 

@@ -1,8 +1,8 @@
 //! The histories of the keys API also hold for a user who has rights on one directory and nothing else.
 
-use etcd_test_harness::Config;
-use etcd_test_harness::capi::admin::roles::ETCD_READ_WRITE;
-use etcd_test_harness::capi::status::ETCD_API_UNAUTHORIZED;
+use etcd_client::admin::Permission;
+use etcd_client::{ApiCode, Client, Config};
+use etcd_test_clients::PATIENT;
 use etcd_test_support::{EtcdServer, EtcdServerBuilder, Laboratory, wait_until};
 
 use crate::faults::drive;
@@ -41,9 +41,12 @@ fn check(servers: EtcdServerBuilder, add_user: fn(&EtcdServer)) {
     cluster.in_client_namespace(|| {
         add_user(cluster.member(0));
         for endpoint in cluster.endpoints() {
-            let client = config(&[endpoint]).patient().build();
-            wait_until("the member knows the user", || client.set("/app/known", "").is_ok());
-            assert_eq!(client.get("/other").expect_err("no right").api_code, ETCD_API_UNAUTHORIZED);
+            let client = Client::new(config(&[endpoint]).request_timeout(PATIENT)).expect("a client");
+            wait_until("the member knows the user", || client.keys().set("/app/known", "").wait().is_ok());
+            assert_eq!(
+                client.keys().get("/other").wait().expect_err("no right").api_code(),
+                Some(ApiCode::UNAUTHORIZED)
+            );
         }
         let (seed, dir) = (Seed::choose("calls of a narrow user"), "/app/calls");
         let client = LoadClient::new(config(&cluster.endpoints()));
@@ -72,12 +75,15 @@ mod long {
     #[ignore = "long: make faults"]
     fn calls_and_watchers_keep_their_promises_over_v3() {
         check(EtcdServer::builder().enable_v2(false), |server| {
-            let root = Config::new(&[server.endpoint()]).credentials("root", PASSWORD).patient().build();
-            root.auth().role_add(USER).expect("a role");
+            let root = Client::new(
+                etcd_test_clients::config(&[server.endpoint()]).credentials("root", PASSWORD).request_timeout(PATIENT),
+            )
+            .expect("a client");
+            root.roles().add(USER).wait().expect("a role");
             // Over v3, a write reads the directories above its key.
-            root.auth().role_grant(USER, &["/app", "/app/*"], ETCD_READ_WRITE).expect("its rights");
-            root.auth().user_add(USER, PASSWORD).expect("a user");
-            root.auth().user_grant(USER, &[USER]).expect("the user's role");
+            root.roles().grant_paths(USER, ["/app", "/app/*"], Permission::ReadWrite).wait().expect("its rights");
+            root.users().add(USER, PASSWORD).wait().expect("a user");
+            root.users().grant(USER, [USER]).wait().expect("the user's role");
         });
     }
 }

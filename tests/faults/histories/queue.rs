@@ -2,23 +2,26 @@
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use etcd_client::Client;
+use etcd_client::keys::GetOptions;
 use etcd_test_checker::Clock;
 use etcd_test_checker::in_order_queue::{Create, Entry, Outcome};
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Get};
+use etcd_test_clients::text;
 
 /// One thread's creates, until it is told to stop.
 pub(crate) fn create(client: &Client, dir: &str, thread: usize, clock: Clock, stop: &AtomicBool) -> Vec<Create> {
     let one = |number: usize| {
         let value = format!("{thread}-{number}");
         let start = clock.now();
-        let result = client.create_in_order(dir, &value, None);
+        let result = client.keys().create_in_order(dir, &value).wait();
         let end = clock.now();
         let outcome = match result {
-            Ok(created) => Outcome::Acknowledged { key: created.node.expect("a node").key },
-            Err(failure) if failure.outcome == ETCD_NOT_APPLIED => Outcome::NotApplied,
-            Err(failure) if failure.outcome == ETCD_MAYBE_APPLIED => Outcome::Maybe,
-            Err(failure) => panic!("applied, and no answer that tells the key: {failure:?}"),
+            Ok(created) => Outcome::Acknowledged { key: text(created.node().expect("a node").key()) },
+            Err(error) => match error.outcome() {
+                etcd_client::Outcome::NotApplied => Outcome::NotApplied,
+                etcd_client::Outcome::MaybeApplied => Outcome::Maybe,
+                etcd_client::Outcome::Applied => panic!("applied, and no answer that tells the key: {error:?}"),
+            },
         };
         Create { value, start, end, outcome }
     };
@@ -26,7 +29,8 @@ pub(crate) fn create(client: &Client, dir: &str, thread: usize, clock: Clock, st
 }
 
 pub(crate) fn entries(client: &Client, dir: &str) -> Vec<Entry> {
-    let everything = Get { recursive: true, sort: true, quorum: true, no_ttls: false };
-    let directory = client.get_with(None, dir, &everything).expect("the cluster is healthy").node.expect("a node");
-    directory.children.into_iter().map(|node| Entry { key: node.key, value: node.value }).collect()
+    let everything = GetOptions::new().recursive(true).sort(true).quorum(true);
+    let listing = client.keys().get_with(dir, &everything).wait().expect("the cluster is healthy");
+    let directory = listing.node().expect("a node");
+    directory.children().map(|node| Entry { key: text(node.key()), value: text(node.value()) }).collect()
 }

@@ -3,10 +3,11 @@
 use std::sync::OnceLock;
 use std::time::{Duration, Instant, SystemTime};
 
+use etcd_client::LogLevel;
 use etcd_test_checker::Seeded;
 
 /// Short enough that calls given up at a frozen member come again within a test, long enough for an election.
-pub(crate) const REQUEST_TIMEOUT_MS: i64 = 2500;
+pub(crate) const REQUEST_TIMEOUT: Duration = Duration::from_millis(2500);
 
 pub(crate) fn length() -> Duration {
     Duration::from_secs(number("ETCD_FAULT_SECONDS").unwrap_or(10))
@@ -18,8 +19,14 @@ pub(crate) fn count() -> u64 {
 }
 
 /// Up to which level the clients of the loads log; None logs nothing.
-pub(crate) fn log_level() -> Option<i32> {
-    number("ETCD_FAULT_LOG").map(|level| level as i32)
+pub(crate) fn log_level() -> Option<LogLevel> {
+    number("ETCD_FAULT_LOG").map(|level| match level {
+        1 => LogLevel::Error,
+        2 => LogLevel::Warn,
+        3 => LogLevel::Info,
+        4 => LogLevel::Debug,
+        _ => panic!("ETCD_FAULT_LOG must be from 1 to 4: {level}"),
+    })
 }
 
 /// Seconds since the first look, the same in all that is printed.

@@ -4,14 +4,15 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::{Client, Config};
+use etcd_client::Client;
+use etcd_test_clients::{ValueText, config, starting_at_first};
 use etcd_test_support::{Laboratory, wait_until};
 
 use crate::client_log::logging;
 use crate::faults::{Faulty, StopWhenDropped};
 use crate::laboratory::laboratory;
 use crate::schedule::{Fault, Kind, Victim};
-use crate::settings::{REQUEST_TIMEOUT_MS, Seed};
+use crate::settings::{REQUEST_TIMEOUT, Seed};
 
 const KEY: &str = "/stale/key";
 /// Within this time a client knows that a member is cut off.
@@ -44,7 +45,7 @@ impl Readings {
             if self.stop.load(Ordering::Relaxed) {
                 return;
             }
-            if client.set(KEY, &number.to_string()).is_ok() {
+            if client.keys().set(KEY, number.to_string()).wait().is_ok() {
                 self.written.store(number, Ordering::SeqCst);
             }
             thread::sleep(PAUSE);
@@ -54,8 +55,8 @@ impl Readings {
     /// One get, and what was wrong with it.
     fn get(&self, client: &Client) -> Option<Stale> {
         let (written, after) = (self.written.load(Ordering::SeqCst), self.isolated_at.elapsed());
-        let answer = client.get(KEY).unwrap_or_else(|failure| panic!("after {after:?}: {failure:?}"));
-        let got = answer.value().parse().expect("a number");
+        let answer = client.keys().get(KEY).wait().unwrap_or_else(|failure| panic!("after {after:?}: {failure:?}"));
+        let got = answer.value_text().parse().expect("a number");
         thread::sleep(PAUSE);
         (got + RECENT < written).then_some(Stale { after, got, written })
     }
@@ -76,17 +77,19 @@ fn run(cluster: &Laboratory, fault: Fault) -> Option<(Vec<Stale>, Vec<Stale>)> {
     let Victim::Member(number) = fault.victim else { panic!("the client has to begin there: {fault:?}") };
     let mut others = cluster.endpoints();
     let endpoint = others.remove(number);
-    let config = |endpoints: &[String]| logging(Config::new(endpoints).request_timeout_ms(REQUEST_TIMEOUT_MS));
+    let config = |endpoints: &[String]| logging(config(endpoints).request_timeout(REQUEST_TIMEOUT));
     let reader = |refuses: bool| {
-        Client::starting_at_first(
-            || config(&cluster.endpoints()).quorum_reads(false).refuse_isolated(refuses),
-            &endpoint,
-        )
+        let local = config(&cluster.endpoints()).set("quorum_reads", "false");
+        starting_at_first(&local.set("refuse_isolated", refuses.to_string()), &endpoint)
     };
-    let (writer, refusing, believing) = (config(&others).build(), reader(true), reader(false));
-    writer.set(KEY, "0").expect("a healthy cluster");
+    let writer = Client::new(config(&others)).expect("a client");
+    let refusing = reader(true);
+    let believing = reader(false);
+    writer.keys().set(KEY, "0").wait().expect("a healthy cluster");
     // A local get may come before the write has got to its member.
-    wait_until("both are pinned", || [&refusing, &believing].iter().all(|client| client.get(KEY).is_ok()));
+    wait_until("both are pinned", || {
+        [&refusing, &believing].iter().all(|client| client.keys().get(KEY).wait().is_ok())
+    });
     let broken = cluster.inject(fault).ok()?;
     let readings = Readings { isolated_at: Instant::now(), written: AtomicU64::new(0), stop: AtomicBool::new(false) };
     let stale = thread::scope(|scope| {

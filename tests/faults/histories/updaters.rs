@@ -1,8 +1,9 @@
 //! Threads that raise and read one counter, and the check of what they were told.
 
+use etcd_client::Context;
+use etcd_client::kv::Kv;
 use etcd_test_checker::Clock;
 use etcd_test_checker::counters::{self, Call, History};
-use etcd_test_harness::Kv;
 use etcd_test_load::counter_calls::{self, CounterResult, Form};
 use etcd_test_support::oracle::Stored;
 
@@ -21,9 +22,9 @@ impl Updater {
         Updater { clock, thread, names: 0, calls: Vec::new() }
     }
 
-    pub(crate) fn call(&mut self, kv: Kv<'_>, form: Form) -> CounterResult {
+    pub(crate) fn call(&mut self, kv: Kv<'_>, context: Option<&Context>, form: Form) -> CounterResult {
         let (start, mut runs) = (self.clock.now(), Vec::new());
-        let result = form.call(kv, COUNTER, &mut runs, || {
+        let result = form.call(kv, context, COUNTER, &mut runs, || {
             self.names += 1;
             format!("{}-{}", self.thread, self.names)
         });

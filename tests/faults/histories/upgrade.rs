@@ -2,9 +2,9 @@
 
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Failure, Get, Response, Watch};
+use etcd_client::keys::{GetOptions, Response};
+use etcd_client::{ApiCode, Client, ErrorKind, Outcome, Protocol, Result};
+use etcd_test_clients::{PATIENT, ValueText, client, client_of_all, config, starting_at_first};
 use etcd_test_support::etcd_program::skips_without;
 use etcd_test_support::relay::{Fault, Mode};
 use etcd_test_support::{Api, EtcdCluster, EtcdServer, Relay, wait_until};
@@ -12,12 +12,12 @@ use etcd_test_support::{Api, EtcdCluster, EtcdServer, Relay, wait_until};
 use crate::faults::Progress;
 use crate::linearizable::{self, assert_in_order, assert_linearizable};
 use crate::schedule::Lasts;
-use crate::settings::{REQUEST_TIMEOUT_MS, Seed, elapsed, length};
+use crate::settings::{REQUEST_TIMEOUT, Seed, elapsed, length};
 use crate::watch_check::{self, assert_seen};
 use crate::watchers::{Target, busy_key, quiet_key};
 use crate::workload::Workload;
 
-type Call = fn(&Client) -> Result<Response, Failure>;
+type Call = fn(&Client) -> Result<Response>;
 
 const VERSIONS: [&str; 3] = ["3.5", "3.6", "3.7"];
 /// After so many writes a member saves its whole state.
@@ -56,7 +56,7 @@ fn upgrade_under_load() {
     assert_seen(&targets, &seeing);
     let lengths = run.history.operations().map(|call| Duration::from_nanos(call.end - call.start));
     let longest = lengths.max().expect("a call");
-    assert!(longest < Duration::from_millis(REQUEST_TIMEOUT_MS as u64) + SLACK, "a call lasted {longest:?}");
+    assert!(longest < REQUEST_TIMEOUT + SLACK, "a call lasted {longest:?}");
 }
 
 #[test]
@@ -80,35 +80,35 @@ fn a_client_of_the_v2_store_is_told_that_it_is_gone_and_never_goes_over_to_the_o
     }
     let builder = EtcdServer::builder().version("3.5").enable_v2(true);
     let server = builder.extra_args([format!("--snapshot-count={SNAPSHOT}")]).start();
-    let client = Client::of(&server.endpoint());
-    client.set("/a", "one").expect("v2 is served");
+    let of_v2 = client(&server.endpoint());
+    of_v2.keys().set("/a", "one").wait().expect("v2 is served");
     // etcd 3.6 does not start where keys of v2 are left, nor where its last snapshot is older than a write to them.
-    client.delete("/a").expect("deleted");
+    of_v2.keys().delete("/a").wait().expect("deleted");
     let v3 = server.oracle().over(Api::V3);
     (0..3 * SNAPSHOT).for_each(|number| drop(v3.set("/of-v3", &number.to_string())));
     server.upgrade("3.6");
-    let watcher = client.watch("/a", &Watch::default()).expect("a watcher");
+    let mut watcher = of_v2.keys().watch("/a").expect("a watcher");
     let failures = [
-        client.get("/a").expect_err("gone"),
-        client.set("/a", "two").expect_err("gone"),
-        client.create_in_order("/queue", "two", None).expect_err("gone"),
-        client.delete("/a").expect_err("gone"),
-        client.members_list(None).expect_err("gone"),
-        watcher.next_within(REQUEST_TIMEOUT_MS).expect_err("gone"),
+        of_v2.keys().get("/a").wait().expect_err("gone"),
+        of_v2.keys().set("/a", "two").wait().expect_err("gone"),
+        of_v2.keys().create_in_order("/queue", "two").wait().expect_err("gone"),
+        of_v2.keys().delete("/a").wait().expect_err("gone"),
+        of_v2.members().list().wait().expect_err("gone"),
+        watcher.next().timeout(REQUEST_TIMEOUT).wait().expect_err("gone"),
     ];
     for failure in failures {
-        let told = (failure.status, failure.outcome);
-        assert_eq!(told, (ETCD_ERR_API_NOT_SERVED, ETCD_NOT_APPLIED), "{failure:?}");
-        assert!(failure.message.contains("etcd 3.6 removed it"), "{}", failure.message);
+        let told = (failure.kind(), failure.outcome());
+        assert_eq!(told, (ErrorKind::ApiNotServed, Outcome::NotApplied), "{failure:?}");
+        assert!(failure.to_string().contains("etcd 3.6 removed it"), "{failure}");
     }
     assert_eq!(server.oracle().value("/a"), None, "nothing went to the store of v3");
-    Client::of(&server.endpoint()).set("/a", "three").expect("a new client finds v3");
+    client(&server.endpoint()).keys().set("/a", "three").wait().expect("a new client finds v3");
     assert_eq!(server.oracle().value("/a").as_deref(), Some("three"));
 }
 
 /// With v2, even `/health` would be a quorum read there, so this asks over v3.
 fn wait_for_quorum(member: &EtcdServer) {
-    wait_until("the member has a quorum", || Client::of(&member.endpoint()).kv().get("k").is_ok());
+    wait_until("the member has a quorum", || client(&member.endpoint()).kv().get("k").wait().is_ok());
 }
 
 /// Two members on 3.5 serve v2, and the last is on 3.6.
@@ -130,32 +130,43 @@ fn a_member_on_3_6_is_spared_the_v2_of_those_that_still_serve_it() {
     }
     let cluster = start_cluster_with_v2_beside_3_6();
     let endpoints = cluster.endpoints();
-    let set = |client: &Client| client.set("/k", "v");
-    let calls: [Call; 3] = [set, |client| client.get("/k"), |client| client.get_locally("/k", &Get::default())];
+    let set = |client: &Client| client.keys().set("/k", "v").wait();
+    let calls: [Call; 3] = [
+        set,
+        |client| client.keys().get("/k").wait(),
+        |client| client.keys().get_with("/k", &GetOptions::new().quorum(false)).wait(),
+    ];
     for first in &endpoints {
         for call in calls {
-            let client = Client::starting_at_first(|| Config::new(&endpoints), first);
-            assert_eq!(call(&client).expect("a call over v3").value(), "v");
-            assert_eq!(client.protocol(), ETCD_PROTOCOL_V3);
+            let client = starting_at_first(&config(&endpoints), first);
+            assert_eq!(call(&client).expect("a call over v3").value_text(), "v");
+            assert_eq!(client.protocol(), Protocol::V3);
         }
         for call in calls {
-            let told = Client::starting_at_first(|| Config::new(&endpoints).protocol(ETCD_PROTOCOL_V2), first);
+            let told = starting_at_first(&config(&endpoints).protocol(Protocol::V2), first);
             let failure = call(&told).expect_err("no v2");
-            assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API_NOT_SERVED, ETCD_NOT_APPLIED), "{failure:?}");
-            assert!(failure.message.contains("would crash"), "{failure:?}");
+            assert_eq!(
+                (failure.kind(), failure.outcome()),
+                (ErrorKind::ApiNotServed, Outcome::NotApplied),
+                "{failure:?}"
+            );
+            assert!(failure.to_string().contains("would crash"), "{failure:?}");
         }
         // Before the get, these check the member's quorum.
-        let careful = || Config::new(&endpoints).quorum_reads(false).refuse_isolated(true);
-        assert_eq!(Client::starting_at_first(careful, first).get("/k").expect("a get over v3").value(), "v");
+        let careful = config(&endpoints).set("quorum_reads", "false").set("refuse_isolated", "true");
+        assert_eq!(
+            starting_at_first(&careful, first).keys().get("/k").wait().expect("a get over v3").value_text(),
+            "v"
+        );
 
-        let asked_by_url = Client::of_all(&endpoints);
+        let asked_by_url = client_of_all(&endpoints);
         for member in [first].into_iter().chain(&endpoints) {
-            assert_eq!(asked_by_url.health(Some(member)), Ok(true));
+            assert!(asked_by_url.health(Some(member)).wait().expect("the health"));
         }
-        assert_eq!(Client::starting_at_first(|| Config::new(&endpoints), first).health(None), Ok(true));
-        let told = Client::starting_at_first(|| careful().protocol(ETCD_PROTOCOL_V2), first);
-        assert_eq!(told.health(Some(&endpoints[0])), Ok(true));
-        assert_eq!(told.health(Some(&endpoints[2])), Ok(true));
+        assert!(starting_at_first(&config(&endpoints), first).health(None).wait().expect("the health"));
+        let told = starting_at_first(&careful.protocol(Protocol::V2), first);
+        assert!(told.health(Some(&endpoints[0])).wait().expect("the health"));
+        assert!(told.health(Some(&endpoints[2])).wait().expect("the health"));
     }
     wait_for_quorum(&cluster[2]);
 }
@@ -175,20 +186,20 @@ fn a_member_on_3_6_is_also_spared_beside_a_stray_member_and_a_frozen_one() {
     let stray = EtcdServer::start();
     let frozen = start_frozen_server();
     let endpoints = [cluster[0].endpoint(), cluster[2].endpoint(), stray.endpoint(), frozen.endpoint()];
-    let config = || Config::new(&endpoints).patient();
-    let keeping_to_v2 = || Client::starting_at_first(|| config().protocol(ETCD_PROTOCOL_V2), &endpoints[0]);
+    let patient = config(&endpoints).request_timeout(PATIENT);
+    let keeping_to_v2 = || starting_at_first(&patient.clone().protocol(Protocol::V2), &endpoints[0]);
 
-    let quorum = Get { quorum: true, ..Get::default() };
+    let quorum = GetOptions::new().quorum(true);
     let failures = [
-        keeping_to_v2().set("/k", "v").expect_err("no write over v2"),
-        keeping_to_v2().get_with(None, "/k", &quorum).expect_err("no quorum read over v2"),
+        keeping_to_v2().keys().set("/k", "v").wait().expect_err("no write over v2"),
+        keeping_to_v2().keys().get_with("/k", &quorum).wait().expect_err("no quorum read over v2"),
     ];
     for failure in failures {
-        assert!(failure.message.contains("would crash"), "{failure:?}");
+        assert!(failure.to_string().contains("would crash"), "{failure:?}");
     }
-    assert_eq!(keeping_to_v2().health(Some(&endpoints[0])), Ok(true));
-    let choosing = Client::starting_at_first(config, &endpoints[2]);
-    choosing.set("/k", "v").expect("a set in the only cluster of several members");
+    assert!(keeping_to_v2().health(Some(&endpoints[0])).wait().expect("the health"));
+    let choosing = starting_at_first(&patient, &endpoints[2]);
+    choosing.keys().set("/k", "v").wait().expect("a set in the only cluster of several members");
     assert_eq!(cluster[0].oracle().over(Api::V3).value("/k").as_deref(), Some("v"));
     wait_for_quorum(&cluster[2]);
 }
@@ -202,13 +213,13 @@ fn a_member_on_3_6_in_another_cluster_does_not_turn_a_client_to_v3() {
     let other = start_cluster_with_v2_beside_3_6();
     let own = EtcdCluster::start(3);
     let endpoints = [own[0].endpoint(), own[1].endpoint(), other[0].endpoint(), other[2].endpoint(), own[2].endpoint()];
-    let client = Client::starting_at_first(|| Config::new(&endpoints).request_timeout_ms(2000), &endpoints[2]);
+    let client = starting_at_first(&config(&endpoints).request_timeout(Duration::from_secs(2)), &endpoints[2]);
     own[2].stop_process();
-    let _may_fail = client.set("/k", "early");
-    assert_ne!(client.protocol(), ETCD_PROTOCOL_V3);
+    let _may_fail = client.keys().set("/k", "early").wait();
+    assert_ne!(client.protocol(), Protocol::V3);
 
     own[2].continue_process();
-    wait_until("a set succeeds", || client.set("/k", "late").is_ok());
+    wait_until("a set succeeds", || client.keys().set("/k", "late").wait().is_ok());
     assert_eq!(own[0].oracle().over(Api::V2).value("/k").as_deref(), Some("late"));
     wait_for_quorum(&other[2]);
 }
@@ -230,13 +241,13 @@ fn a_stray_member_on_3_6_does_not_turn_a_client_from_the_only_member_with_v2() {
     let with_v2 = Relay::to(cluster[2].endpoint());
     let stray = EtcdServer::builder().version("3.6").start();
     let endpoints = [with_v2.endpoint(), cluster[0].endpoint(), stray.endpoint()];
-    let client = Client::starting_at_first(|| Config::new(&endpoints), &endpoints[2]);
+    let client = starting_at_first(&config(&endpoints), &endpoints[2]);
     with_v2.break_next("POST /v2/keys", Fault::CutResponse(0));
-    client.create_in_order("/queue", "lost", None).expect_err("no response");
+    client.keys().create_in_order("/queue", "lost").wait().expect_err("no response");
     cluster[2].kill();
-    let failure = client.set("/k", "v").expect_err("the keys are in the v2 store");
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API_NOT_SERVED, ETCD_NOT_APPLIED), "{failure:?}");
-    assert_eq!(client.protocol(), ETCD_PROTOCOL_V2);
+    let failure = client.keys().set("/k", "v").wait().expect_err("the keys are in the v2 store");
+    assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::ApiNotServed, Outcome::NotApplied), "{failure:?}");
+    assert_eq!(client.protocol(), Protocol::V2);
 }
 
 #[test]
@@ -246,11 +257,11 @@ fn a_member_that_is_down_does_not_keep_a_new_client_from_v3() {
     }
     let cluster = start_cluster_with_v2_at_one_member();
     let endpoints = cluster.endpoints();
-    let client = Client::starting_at_first(|| Config::new(&endpoints), &endpoints[2]);
+    let client = starting_at_first(&config(&endpoints), &endpoints[2]);
     cluster[2].kill();
     wait_for_quorum(&cluster[0]);
-    client.set("/k", "v").expect("no member serves v2");
-    assert_eq!(client.protocol(), ETCD_PROTOCOL_V3);
+    client.keys().set("/k", "v").wait().expect("no member serves v2");
+    assert_eq!(client.protocol(), Protocol::V3);
 }
 
 #[test]
@@ -259,16 +270,19 @@ fn a_stray_member_does_not_hide_the_v2_store_of_an_endpoint_that_has_failed_once
         return;
     }
     let own = EtcdServer::builder().enable_v2(true).start();
-    let id = Client::of(&own.endpoint()).set("/leader", "one").expect("a set over v2").cluster_id;
-    let id = u64::from_str_radix(&id, 16).expect("an id");
+    let written = client(&own.endpoint()).keys().set("/leader", "one").wait().expect("a set over v2");
+    let id = written.cluster_id().expect("an id");
     let stray = EtcdServer::builder().version("3.6").start();
     let relay = Relay::to(own.endpoint());
     let endpoints = [stray.endpoint(), relay.endpoint()];
-    let client = Client::starting_at_first(|| Config::new(&endpoints).cluster_id(id), &endpoints[0]);
+    let client = starting_at_first(&config(&endpoints).set("cluster_id", id), &endpoints[0]);
     relay.break_next("GET /v2/members", Fault::CutResponse(0));
-    client.create("/leader", "two").expect_err("there is a leader");
-    assert_ne!(client.protocol(), ETCD_PROTOCOL_V3);
-    assert_eq!(client.create("/leader", "two").expect_err("there is a leader").api_code, ETCD_API_NODE_EXIST);
+    client.keys().create("/leader", "two").wait().expect_err("there is a leader");
+    assert_ne!(client.protocol(), Protocol::V3);
+    assert_eq!(
+        client.keys().create("/leader", "two").wait().expect_err("there is a leader").api_code(),
+        Some(ApiCode::NODE_EXIST)
+    );
 }
 
 #[test]
@@ -277,16 +291,16 @@ fn a_stray_member_on_3_6_does_not_hide_the_v2_store_of_a_member_that_is_no_endpo
         return;
     }
     let cluster = start_cluster_with_v2_at_one_member();
-    Client::of(&cluster[2].endpoint()).set("/k", "of v2").expect("a set over v2");
+    client(&cluster[2].endpoint()).keys().set("/k", "of v2").wait().expect("a set over v2");
     let stray = EtcdServer::builder().version("3.6").start();
     let endpoints = [stray.endpoint(), cluster[0].endpoint(), cluster[1].endpoint()];
-    let calls: [Call; 2] = [|client| client.get("/k"), |client| client.set("/k", "v")];
+    let calls: [Call; 2] = [|client| client.keys().get("/k").wait(), |client| client.keys().set("/k", "v").wait()];
     for first in &endpoints {
         for call in calls {
-            let client = Client::starting_at_first(|| Config::new(&endpoints), first);
+            let client = starting_at_first(&config(&endpoints), first);
             let failure = call(&client).expect_err("the keys are in the v2 store");
-            assert!(failure.message.contains("serves a v2 store that is in use"), "{failure:?}");
-            assert_eq!(client.protocol(), ETCD_PROTOCOL_AUTO);
+            assert!(failure.to_string().contains("serves a v2 store that is in use"), "{failure:?}");
+            assert_eq!(client.protocol(), Protocol::Auto);
         }
     }
 }
@@ -303,13 +317,13 @@ fn a_client_that_has_heard_only_a_stray_member_spares_the_member_on_3_6_when_tha
         relay.block();
     }
     let endpoints = [stray.endpoint(), relays[0].endpoint(), relays[1].endpoint()];
-    let client = Client::starting_at_first(|| Config::new(&endpoints).protocol(ETCD_PROTOCOL_V2), &endpoints[0]);
-    assert_eq!(client.set("/k", "v").expect_err("no cluster").outcome, ETCD_NOT_APPLIED);
+    let client = starting_at_first(&config(&endpoints).protocol(Protocol::V2), &endpoints[0]);
+    assert_eq!(client.keys().set("/k", "v").wait().expect_err("no cluster").outcome(), Outcome::NotApplied);
 
     relays[1].route_to(cluster[2].endpoint());
     relays[0].route_to(cluster[0].endpoint());
     wait_until("the client knows the member", || {
-        client.set("/k", "v").expect_err("no write over v2").message.contains("would crash")
+        client.keys().set("/k", "v").wait().expect_err("no write over v2").to_string().contains("would crash")
     });
     assert_eq!(stray.oracle().over(Api::V2).value("/k"), None);
     wait_for_quorum(&cluster[2]);
@@ -325,12 +339,12 @@ fn a_client_finds_its_cluster_beside_a_stray_member_although_a_proxy_gives_grpc_
         proxy.block();
     }
     let endpoints = [stray.endpoint(), proxies[0].endpoint(), proxies[1].endpoint()];
-    let client = Client::starting_at_first(|| Config::new(&endpoints).protocol(ETCD_PROTOCOL_V2), &endpoints[0]);
-    assert_eq!(client.set("/k", "v").expect_err("no cluster").outcome, ETCD_NOT_APPLIED);
+    let client = starting_at_first(&config(&endpoints).protocol(Protocol::V2), &endpoints[0]);
+    assert_eq!(client.keys().set("/k", "v").wait().expect_err("no cluster").outcome(), Outcome::NotApplied);
 
     proxies[0].route_to(cluster[0].endpoint());
     proxies[1].route_to(cluster[1].endpoint());
-    wait_until("a set succeeds", || client.set("/k", "v").is_ok());
+    wait_until("a set succeeds", || client.keys().set("/k", "v").wait().is_ok());
     assert_eq!(cluster[0].oracle().over(Api::V2).value("/k").as_deref(), Some("v"));
     assert_eq!(stray.oracle().over(Api::V2).value("/k"), None);
 }
@@ -343,15 +357,18 @@ fn a_cluster_that_is_rebuilt_without_3_6_at_the_same_addresses_gets_writes_over_
     let mixed = start_cluster_with_v2_beside_3_6();
     let relays = [Relay::to(mixed[0].endpoint()), Relay::to(mixed[2].endpoint())];
     let endpoints = [relays[0].endpoint(), relays[1].endpoint()];
-    let client = Client::starting_at_first(|| Config::new(&endpoints).protocol(ETCD_PROTOCOL_V2), &endpoints[0]);
-    let failure = client.set("/k", "v").expect_err("no write over v2");
-    assert!(failure.message.contains("would crash"), "{failure:?}");
+    let client = starting_at_first(&config(&endpoints).protocol(Protocol::V2), &endpoints[0]);
+    let failure = client.keys().set("/k", "v").wait().expect_err("no write over v2");
+    assert!(failure.to_string().contains("would crash"), "{failure:?}");
 
     let rebuilt = EtcdCluster::start(2);
     for (relay, member) in relays.iter().zip(rebuilt.members()) {
         relay.route_to(member.endpoint());
         relay.cut();
     }
-    assert_eq!(client.get("/k").expect_err("the new store is empty").api_code, 100);
-    client.set("/k", "v").expect("a set in the new cluster");
+    assert_eq!(
+        client.keys().get("/k").wait().expect_err("the new store is empty").api_code(),
+        Some(ApiCode::KEY_NOT_FOUND)
+    );
+    client.keys().set("/k", "v").wait().expect("a set in the new cluster");
 }

@@ -3,8 +3,9 @@
 use std::sync::atomic::AtomicBool;
 use std::thread;
 
+use etcd_client::{Client, Config};
 use etcd_test_checker::watch_events::{Seen, Watched, Write, check};
-use etcd_test_harness::{Client, Config};
+use etcd_test_clients::starting_at_first;
 use etcd_test_support::Laboratory;
 
 use crate::client_log::logging;
@@ -12,18 +13,19 @@ use crate::faults::{Progress, StopWhenDropped, drive};
 use crate::laboratory::laboratory;
 use crate::load_client::LoadClient;
 use crate::schedule::{ALL, Lasts, NETWORK, Step, Victim, schedule};
-use crate::settings::{REQUEST_TIMEOUT_MS, Seed};
+use crate::settings::{REQUEST_TIMEOUT, Seed};
 use crate::watchers::{NEAR, Plan, Position, Target, busy_key, quiet_key, write};
 
 const WRITERS: usize = 3;
 
 pub(crate) fn config(endpoints: &[String]) -> Config {
-    logging(Config::new(endpoints).request_timeout_ms(REQUEST_TIMEOUT_MS))
+    logging(etcd_test_clients::config(endpoints).request_timeout(REQUEST_TIMEOUT))
 }
 
 /// The index of the write after which all watchers start.
 pub(crate) fn start_of_watches(dir: &str, client: &Client) -> u64 {
-    client.set(&format!("{dir}/start"), "").expect("a healthy cluster").node.expect("a node").modified_index
+    let written = client.keys().set(&format!("{dir}/start"), "").wait().expect("a healthy cluster");
+    written.node().expect("a node").modified_index()
 }
 
 /// What one run has left: the writes, and what the watchers of each target saw.
@@ -63,7 +65,7 @@ pub(crate) fn during<'a>(
     thread::scope(|scope| {
         let (client, stop, progress, everything) = (&client, &stop, &progress, &everything);
         let read = |(number, plan): (usize, &'_ Plan<'a>)| {
-            let client = Client::starting_at_first(|| config(endpoints), &endpoints[number % endpoints.len()]);
+            let client = starting_at_first(&config(endpoints), &endpoints[number % endpoints.len()]);
             (plan.target, plan.read(&client))
         };
         let readers: Vec<_> = plans.iter().enumerate().map(|plan| scope.spawn(move || read(plan))).collect();

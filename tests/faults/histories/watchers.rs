@@ -4,18 +4,18 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use etcd_client::keys::{Action, GetOptions, PrevExist, Response, SetOptions, WatchOptions, Watcher};
+use etcd_client::{ApiCode, Client, Error, ErrorKind, Result};
 use etcd_test_checker::watch_events::{Outcome, Seen, Watched, Write};
-use etcd_test_harness::capi::keys::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST};
-use etcd_test_harness::capi::keys::response::*;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Failure, Get, Response, Set, Watch, Watcher};
+use etcd_test_clients::text;
 use etcd_test_support::wait_until;
 
 use crate::faults::{Ended, Progress};
 
 /// How far the slowest watcher may be behind before the writers wait for it; etcd's history holds 1000 events.
 pub(crate) const NEAR: u64 = 600;
-const ASK_MS: i64 = 1000;
+const ASK: Duration = Duration::from_secs(1);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(1);
 const PATIENCE: Duration = Duration::from_secs(60);
 
 /// Of a thread's keys, one is written only once in so many writes.
@@ -53,11 +53,11 @@ pub(crate) fn write(
     for number in (0_usize..).take_while(|_| !stop.load(Ordering::Relaxed)) {
         wait_until("the slowest watcher keeps up", || watchers.iter().all(|watcher| last < watcher.get() + NEAR));
         let (key, value) = (key(dir, thread, number), number.to_string());
-        let set = |prev_exist| client.set_with(None, &key, &value, &Set { prev_exist, ..Set::default() });
+        let set = |prev_exist| client.keys().set_with(&key, &value, &SetOptions::new().prev_exist(prev_exist)).wait();
         let (value, result) = match number % 7 {
-            0 => (None, client.delete(&key)),
-            1 | 2 => (Some(value.clone()), set(ETCD_PREV_NO_EXIST)),
-            _ => (Some(value.clone()), set(ETCD_PREV_EXIST)),
+            0 => (None, client.keys().delete(&key).wait()),
+            1 | 2 => (Some(value.clone()), set(PrevExist::NoExist)),
+            _ => (Some(value.clone()), set(PrevExist::Exist)),
         };
         let outcome = outcome(&result);
         match outcome {
@@ -73,13 +73,13 @@ pub(crate) fn write(
     writes
 }
 
-fn outcome(result: &Result<Response, Failure>) -> Outcome {
+fn outcome(result: &Result<Response>) -> Outcome {
     match result {
         Ok(written) => {
-            let index = written.node.as_ref().expect("a node").modified_index;
+            let index = written.node().expect("a node").modified_index();
             Outcome::Acknowledged { index }
         }
-        Err(failure) if failure.outcome == ETCD_NOT_APPLIED => Outcome::NotApplied,
+        Err(failure) if failure.outcome() == etcd_client::Outcome::NotApplied => Outcome::NotApplied,
         // Of a write that happened without a readable answer the index is not known either.
         Err(_) => Outcome::Maybe,
     }
@@ -122,7 +122,7 @@ impl Target {
     /// One last write, which every watcher has to get to; the cluster is healthy, and nothing happens to it any more.
     pub(crate) fn write_last(&self, client: &Client) -> Write {
         let key = if self.recursive { format!("{}/last", self.key) } else { self.key.clone() };
-        let outcome = outcome(&client.set(&key, "last"));
+        let outcome = outcome(&client.keys().set(&key, "last").wait());
         let Outcome::Acknowledged { index } = outcome else { panic!("a healthy cluster: {outcome:?}") };
         self.last.store(index, Ordering::Relaxed);
         Write { key, value: Some("last".into()), outcome }
@@ -161,9 +161,8 @@ impl<'a> Plan<'a> {
 
     fn watch(&self, client: &Client, after_index: u64) -> Watcher {
         let &Plan { stream, resync, target: Target { key, recursive, .. }, .. } = self;
-        let options =
-            Watch { after_index, recursive: *recursive, stream, resync, idle_timeout_ms: 1000, ..Watch::default() };
-        client.watch(key, &options).expect("a watcher")
+        let options = WatchOptions::new().after_index(after_index).recursive(*recursive).stream(stream).resync(resync);
+        client.keys().watch_with(key, &options.idle_timeout(IDLE_TIMEOUT)).expect("a watcher")
     }
 
     /// Reads until everything up to the last write is known.
@@ -175,10 +174,10 @@ impl<'a> Plan<'a> {
             if until > 0 && self.position.get() >= until {
                 break until;
             }
-            let new = match watcher.next_within(ASK_MS) {
-                Ok(event) if event.action_number == ETCD_ACTION_RESYNC => Seen::Resync { index: event.index },
-                Ok(event) => event_seen(event),
-                Err(failure) if failure.api_code == ETCD_API_EVENT_INDEX_CLEARED => {
+            let new = match watcher.next().timeout(ASK).wait() {
+                Ok(event) if event.action() == Action::Resync => Seen::Resync { index: event.index() },
+                Ok(event) => event_seen(&event),
+                Err(failure) if failure.api_code() == Some(ApiCode::EVENT_INDEX_CLEARED) => {
                     let index = self.index_of_state(client);
                     watcher = self.watch(client, index);
                     Seen::Resync { index }
@@ -196,20 +195,22 @@ impl<'a> Plan<'a> {
         Watched { name: self.name.clone(), after_index: self.after_index, seen, until }
     }
 
-    fn assert_passing(&self, failure: &Failure, silence: Duration) {
-        let is_passing = [ETCD_ERR_CLUSTER, ETCD_ERR_DEADLINE_EXCEEDED].contains(&failure.status);
-        self.is_cut_off.fetch_or(failure.status == ETCD_ERR_CLUSTER, Ordering::Relaxed);
+    fn assert_passing(&self, failure: &Error, silence: Duration) {
+        let is_passing = [ErrorKind::Cluster, ErrorKind::DeadlineExceeded].contains(&failure.kind());
+        self.is_cut_off.fetch_or(failure.kind() == ErrorKind::Cluster, Ordering::Relaxed);
         assert!(is_passing && silence < PATIENCE, "{} behind {:?}: {failure:?}", self.name, self.position);
     }
 
     /// Of the state that the test reads, no more than the index is of interest.
     fn index_of_state(&self, client: &Client) -> u64 {
-        let everything = Get { recursive: self.target.recursive, sort: false, quorum: true, no_ttls: false };
+        let everything = GetOptions::new().recursive(self.target.recursive).quorum(true);
         let started = Instant::now();
         loop {
-            match client.get_with(None, &self.target.key, &everything) {
-                Ok(state) => return state.index,
-                Err(failure) if failure.api_code == ETCD_API_KEY_NOT_FOUND => return failure.api_index,
+            match client.keys().get_with(&self.target.key, &everything).wait() {
+                Ok(state) => return state.index(),
+                Err(failure) if failure.api_code() == Some(ApiCode::KEY_NOT_FOUND) => {
+                    return failure.api_index().unwrap_or(0);
+                }
                 Err(failure) => assert!(started.elapsed() < PATIENCE, "no state: {failure:?}"),
             }
             thread::yield_now();
@@ -217,9 +218,8 @@ impl<'a> Plan<'a> {
     }
 }
 
-fn event_seen(event: Response) -> Seen {
-    let node = event.node.expect("a node");
-    let is_gone =
-        [ETCD_ACTION_DELETE, ETCD_ACTION_COMPARE_AND_DELETE, ETCD_ACTION_EXPIRE].contains(&event.action_number);
-    Seen::Event { key: node.key, value: (!is_gone).then_some(node.value), index: node.modified_index }
+fn event_seen(event: &Response) -> Seen {
+    let node = event.node().expect("a node");
+    let is_gone = matches!(event.action(), Action::Delete | Action::CompareAndDelete | Action::Expire);
+    Seen::Event { key: text(node.key()), value: (!is_gone).then(|| text(node.value())), index: node.modified_index() }
 }

@@ -3,8 +3,8 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 
+use etcd_client::Client;
 use etcd_test_checker::{Answer, Call, Clock, History, Operation};
-use etcd_test_harness::Client;
 use etcd_test_load::keys_calls;
 
 use crate::faults::{Ended, Progress};

@@ -30,11 +30,11 @@ pub(crate) enum Lasts {
 pub(crate) struct Stage {
     laboratory: Laboratory,
     proxies: Vec<Relay>,
-    header_timeout_ms: i64,
+    header_timeout_ms: u64,
 }
 
 impl Stage {
-    pub(crate) fn new(laboratory: Laboratory, header_timeout_ms: i64) -> Stage {
+    pub(crate) fn new(laboratory: Laboratory, header_timeout_ms: u64) -> Stage {
         let endpoints = laboratory.endpoints();
         let proxies = laboratory.in_client_namespace(|| endpoints.into_iter().map(Relay::to).collect());
         Stage { laboratory, proxies, header_timeout_ms }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
+use etcd_client::Protocol;
 use etcd_test_support::Laboratory;
 use serde::Serialize;
 
@@ -16,9 +16,9 @@ pub(crate) const THREADS: usize = 4;
 /// Between the beginnings of two calls of a thread: 27 calls a second in all.
 pub(crate) const PACE_MS: u64 = 150;
 /// What each call has.
-pub(crate) const DEADLINE_MS: i64 = 5000;
+pub(crate) const DEADLINE_MS: u64 = 5000;
 /// What the README of Go's client sets "to fail fast when the target endpoint is unavailable".
-pub(crate) const HEADER_TIMEOUT_MS: i64 = 1000;
+pub(crate) const HEADER_TIMEOUT_MS: u64 = 1000;
 
 /// What a load is given.
 #[derive(Debug, Clone, Serialize)]
@@ -33,9 +33,9 @@ pub(crate) struct Plan {
     pub(crate) after_index: u64,
     pub(crate) threads: usize,
     pub(crate) pace_ms: u64,
-    pub(crate) deadline_ms: i64,
+    pub(crate) deadline_ms: u64,
     /// 0 for none.
-    pub(crate) header_timeout_ms: i64,
+    pub(crate) header_timeout_ms: u64,
 }
 
 /// A client that a load can be run on.
@@ -52,7 +52,7 @@ impl Subject {
         let record = Arc::new(SharedRecord::default());
         let load = match self {
             Subject::Ours | Subject::OursOnV3 => {
-                let protocol = if self.store() == Store::V3 { ETCD_PROTOCOL_V3 } else { ETCD_PROTOCOL_V2 };
+                let protocol = if self.store() == Store::V3 { Protocol::V3 } else { Protocol::V2 };
                 Load::Ours(laboratory.in_client_namespace(|| OurRun::start(plan, protocol, &record)))
             }
             Subject::Go(program) => Load::Go(GoRun::start(program, laboratory, plan, &record)),
@@ -63,7 +63,7 @@ impl Subject {
     /// Its name and version.
     pub(crate) fn version(&self) -> String {
         match self {
-            Subject::Ours | Subject::OursOnV3 => format!("libetcd_client {}", etcd_test_harness::version()),
+            Subject::Ours | Subject::OursOnV3 => format!("libetcd_client {}", etcd_client::VERSION),
             Subject::Go(program) => program.version().to_owned(),
         }
     }

@@ -4,9 +4,11 @@
 use std::thread;
 use std::time::Duration;
 
+use etcd_client::kv::OpResponse;
+use etcd_client::{Client, Context, Result};
 use etcd_test_checker::Clock;
 use etcd_test_checker::transactions::{Call, History, Request, check};
-use etcd_test_harness::{Config, Context, KvResult};
+use etcd_test_clients::{PATIENT, config};
 use etcd_test_load::kv_calls::{self, KvCalls};
 use etcd_test_load::kv_requests::{KEYS, Requests};
 use etcd_test_support::relay::Mode;
@@ -17,7 +19,6 @@ use crate::settings::Seed;
 
 const CALLS: KvCalls = KvCalls("mirrored/");
 const DELAY_MS: u64 = 40;
-const DEADLINE_MS: i64 = 60_000;
 const READERS: u64 = 24;
 const READS: usize = 4;
 
@@ -26,11 +27,10 @@ fn readers_that_share_a_question_miss_no_write_of_another_client() {
     let server = EtcdServer::builder().enable_v2(false).plain().start();
     let relay = Relay::to(server.endpoint());
     relay.set_mode(Mode::Slow { delay: Duration::from_millis(DELAY_MS), bytes_per_second: 10_000_000 });
-    let [near, distant] =
-        [server.endpoint(), relay.endpoint()].map(|endpoint| Config::new(&[endpoint]).patient().build());
-    let (mirror, seed, clock) =
-        (distant.kv().mirror(CALLS.0).expect("a mirror"), Seed::choose("reads"), Clock::start());
-    let record = |request: Request, call: &dyn Fn(&Request) -> KvResult| {
+    let [near, distant] = [server.endpoint(), relay.endpoint()]
+        .map(|endpoint| Client::new(config(&[endpoint]).request_timeout(PATIENT)).expect("a client"));
+    let (mirror, seed, clock) = (distant.mirror(CALLS.0).expect("a mirror"), Seed::choose("reads"), Clock::start());
+    let record = |request: Request, call: &dyn Fn(&Request) -> Result<OpResponse>| {
         let (start, result) = (clock.now(), call(&request));
         Call { start, end: clock.now(), request, outcome: kv_calls::outcome(result).expect("no refusal") }
     };
@@ -39,7 +39,7 @@ fn readers_that_share_a_question_miss_no_write_of_another_client() {
         let read_once = |_| {
             // The readers of one question return together, and this spreads them over the next few round trips.
             thread::sleep(Duration::from_millis(random.below(10 * DELAY_MS)));
-            let context = Context::with_timeout_ms(DEADLINE_MS);
+            let context = Context::with_timeout(PATIENT);
             record(Request::Get { keys: 0..KEYS, revision: 0 }, &|_| {
                 Ok(CALLS.read_current(&mirror, &context, &(0..KEYS)).expect("a current read"))
             })
@@ -50,9 +50,9 @@ fn readers_that_share_a_question_miss_no_write_of_another_client() {
     thread::scope(|scope| {
         let readers: Vec<_> = (0..READERS).map(|reader| scope.spawn(move || read(reader))).collect();
         while !readers.iter().all(|reader| reader.is_finished()) {
-            calls.push(record(requests.choose(), &|request| CALLS.run(near.kv(), request)));
+            calls.push(record(requests.choose(), &|request| CALLS.run(near.kv(), None, request)));
             // A revision without an event, of which the mirror has to learn in another way.
-            near.kv().put("elsewhere", "").expect("a put");
+            near.kv().put("elsewhere", "").wait().expect("a put");
         }
         calls.extend(readers.into_iter().flat_map(|reader| reader.join().expect("no panic")));
     });

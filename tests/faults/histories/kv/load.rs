@@ -4,10 +4,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::Duration;
 
+use etcd_client::coordination::Mirror;
+use etcd_client::kv::{Kv, OpResponse};
+use etcd_client::{Client, Config, Context, Result};
 use etcd_test_checker::transactions::{Call, Entry, History, Outcome, Request};
 use etcd_test_checker::{Clock, Seeded, counters};
-use etcd_test_harness::capi::status::{ETCD_ERR_API, ETCD_ERR_CANCELED};
-use etcd_test_harness::{Client, Config, Context, Kv, KvResult, Mirror};
+use etcd_test_clients::{config, metric};
 use etcd_test_load::counter_calls::Form;
 use etcd_test_load::kv_calls::{self, KvCalls};
 use etcd_test_load::kv_requests::Requests;
@@ -17,7 +19,7 @@ use etcd_test_support::oracle::Stored;
 use crate::client_log::logging;
 use crate::faults::{Ended, Progress, StopWhenDropped};
 use crate::load_client::LoadClient;
-use crate::settings::{REQUEST_TIMEOUT_MS, Seed};
+use crate::settings::{REQUEST_TIMEOUT, Seed};
 use crate::updaters::{self, Updater};
 
 /// The client has a namespace of its own.
@@ -97,12 +99,12 @@ impl Load {
         let before = store.revision();
         let namespace = format!("load-{before}/");
         let (calls, updates) = laboratory.in_client_namespace(|| {
-            let config = Config::new(endpoints).request_timeout_ms(REQUEST_TIMEOUT_MS).set("batch_writes", "true");
+            let config = config(endpoints).request_timeout(REQUEST_TIMEOUT).set("batch_writes", "true");
             let shares = self.shares_commits.to_string();
             let config = config.set("batch_transactions", &shares).set("combine_updates", &shares);
             let client = LoadClient::new(configure(logging(config)).namespace(&namespace));
             let calls = self.record(&client, faults);
-            assert!(client.metric("batches_total") > 0.0, "no calls have shared a request");
+            assert!(metric(&client, "batches_total") > 0.0, "no calls have shared a request");
             calls
         });
         let changes = store.changes_after(before);
@@ -117,7 +119,7 @@ impl Load {
     ) -> (Vec<Call>, Vec<counters::Call>) {
         let roles = &ROLES.map(|(role, threads)| vec![role; threads]).concat();
         let (stop, progress, clock) = (&AtomicBool::new(false), &Progress::of(roles.len()), Clock::start());
-        let mirror = &client.kv().mirror(CALLS.0).expect("a mirror");
+        let mirror = &client.mirror(CALLS.0).expect("a mirror");
         let work = move |thread: usize| {
             let random = self.seed.sequence(thread as u64);
             let (requests, mut updater) = (Requests::new(random.branch(1), thread), Updater::new(clock, thread));
@@ -173,22 +175,22 @@ impl Caller<'_> {
     }
 
     /// Also returns whether it has cancelled the call.
-    fn cancel_now_and_then<T>(&mut self, call: impl FnOnce(Kv<'_>) -> T) -> (T, bool) {
+    fn cancel_now_and_then<T>(&mut self, call: impl FnOnce(Kv<'_>, Option<&Context>) -> T) -> (T, bool) {
         let (context, is_cancelled) = (&Context::new(), self.random.below(CANCELLED) == 0);
         thread::scope(|scope| {
             if is_cancelled {
                 scope.spawn(|| context.cancel());
             }
-            (call(self.client.kv_with(is_cancelled.then_some(context))), is_cancelled)
+            (call(self.client.kv(), is_cancelled.then_some(context)), is_cancelled)
         })
     }
 
     fn call(&mut self, mix: Mix, resends: bool) {
         let (request, start) = (self.choose(mix), self.clock.now());
-        let (result, is_cancelled) = self.cancel_now_and_then(|kv| CALLS.run(kv, &request));
+        let (result, is_cancelled) = self.cancel_now_and_then(|kv, context| CALLS.run(kv, context, &request));
         let mut outcome = outcome_of(&request, result);
         if resends && outcome == Outcome::Maybe {
-            outcome = outcome_of(&request, CALLS.run(self.client.kv(), &request));
+            outcome = outcome_of(&request, CALLS.run(self.client.kv(), None, &request));
         }
         self.note(Call { start, end: self.clock.now(), request, outcome }, is_cancelled);
     }
@@ -196,15 +198,16 @@ impl Caller<'_> {
     fn call_with_futures(&mut self, mix: Mix, count: usize) {
         let running = (0..count).map(|_| {
             let (request, start) = (self.choose(mix), self.clock.now());
-            (CALLS.start(self.client.kv(), &request), request, start)
+            // Only a call that is to be cancelled gets a context, so that the others have the client's request timeout.
+            let context = (self.random.below(CANCELLED) == 0).then(|| Context::with_timeout(REQUEST_TIMEOUT));
+            (CALLS.start(self.client.kv(), context.as_ref(), &request), context, request, start)
         });
-        for (future, request, start) in running.collect::<Vec<_>>() {
-            let is_cancelled = self.random.below(CANCELLED) == 0;
-            if is_cancelled {
-                future.cancel();
+        for (started, context, request, start) in running.collect::<Vec<_>>() {
+            if let Some(context) = &context {
+                context.cancel();
             }
-            let outcome = outcome_of(&request, future.finish_kv());
-            self.note(Call { start, end: self.clock.now(), request, outcome }, is_cancelled);
+            let outcome = outcome_of(&request, started.wait());
+            self.note(Call { start, end: self.clock.now(), request, outcome }, context.is_some());
         }
     }
 
@@ -212,15 +215,15 @@ impl Caller<'_> {
         // Without a pause, the readers would stay in step, and none would come while the question of another is under way.
         thread::sleep(Duration::from_micros(self.random.below(MAX_READER_PAUSE_US)));
         let (keys, start) = (self.requests.choose_range(), self.clock.now());
-        let result = CALLS.read_current(mirror, &Context::with_timeout_ms(REQUEST_TIMEOUT_MS), &keys);
+        let result = CALLS.read_current(mirror, &Context::with_timeout(REQUEST_TIMEOUT), &keys);
         let request = Request::Get { keys, revision: 0 };
         self.note(Call { start, end: self.clock.now(), outcome: outcome_of(&request, result), request }, false);
     }
 
     fn update(&mut self, updater: &mut Updater) {
         let form = Form::choose(|limit| self.random.below(limit));
-        if let (Err(failure), _) = self.cancel_now_and_then(|kv| updater.call(kv, form)) {
-            let is_explained = (ETCD_ERR_CANCELED..ETCD_ERR_API).contains(&failure.status);
+        if let (Err(failure), _) = self.cancel_now_and_then(|kv, context| updater.call(kv, context, form)) {
+            let is_explained = kv_calls::is_explained_by_a_fault(&failure);
             assert!(is_explained, "no fault explains this failure of {form:?}: {failure:?}");
             thread::sleep(PAUSE_AFTER_FAILURE);
         }
@@ -245,7 +248,7 @@ impl Caller<'_> {
     }
 }
 
-fn outcome_of(request: &Request, result: KvResult) -> Outcome {
+fn outcome_of(request: &Request, result: Result<OpResponse>) -> Outcome {
     kv_calls::outcome(result)
         .unwrap_or_else(|failure| panic!("no fault explains this failure of {request:?}: {failure:?}"))
 }

@@ -1,4 +1,4 @@
-//! `etcd_kv_*` is linearizable, with ranges and transactions, and its outcomes are true, whatever happens to the cluster.
+//! `Kv` is linearizable, with ranges and transactions, and its outcomes are true, whatever happens to the cluster.
 //! The same holds for current reads of a mirror, and for the updates of a counter.
 
 mod current_reads;
@@ -7,8 +7,8 @@ mod load;
 use std::convert::identity;
 use std::iter::once;
 
+use etcd_client::Config;
 use etcd_test_checker::transactions::{Counts, History, Outcome, check};
-use etcd_test_harness::Config;
 use etcd_test_support::{Authority, EtcdServer, Laboratory, TlsFiles};
 
 use crate::faults::{Progress, drive, drive_all};
@@ -109,7 +109,7 @@ mod long {
     fn transactions_are_linearizable_over_tls_while_the_members_have_an_untrusted_certificate() {
         let files = TlsFiles::new();
         let laboratory = Laboratory::start_with(3, EtcdServer::builder().tls(&files));
-        let trusting = |config: Config| config.ca_file(&files.ca_path());
+        let trusting = |config: Config| config.ca_file(files.ca_path());
         let history = Load::new("certificate").run(&laboratory, trusting, |_, progress| {
             progress.wait(Lasts::Writes(150), "before the swap");
             let swapped = laboratory.swap_certificate(&files, &Authority::new("unknown").server(&["localhost"]));

@@ -1,4 +1,4 @@
-//! `etcd_kv_watcher` and `etcd_mirror` keep the guarantees of etcd's watches, whatever happens to the cluster.
+//! `kv::Watcher` and `Mirror` keep the guarantees of etcd's watches, whatever happens to the cluster.
 //!
 //! ETCD_FAULT_ONLY is a part of the names of the scenarios that the long form runs, such as `Leader(`.
 
@@ -11,9 +11,10 @@ mod server_faults;
 mod table;
 mod writers;
 
+use etcd_client::admin::Permission;
+use etcd_client::{Client, Config};
 use etcd_test_checker::watches::Seen;
-use etcd_test_harness::Config;
-use etcd_test_harness::capi::admin::roles::ETCD_READ;
+use etcd_test_clients::{PATIENT, config};
 use etcd_test_support::{Authority, EtcdServer, EtcdServerBuilder, Laboratory, TlsFiles};
 use serde_json::json;
 
@@ -32,11 +33,12 @@ fn start(builder: EtcdServerBuilder) -> Laboratory {
 
 /// Adds the user of [`as_reader`], who may only read below `/watched/`.
 fn add_reader(server: &EtcdServer) {
-    let root = Config::new(&[server.endpoint()]).patient().credentials("root", "toor").build();
-    root.auth().user_add("reader", "secret").expect("a user");
-    root.auth().role_add("reader").expect("a role");
-    root.auth().role_grant("reader", &["/watched/*"], ETCD_READ).expect("a permission");
-    root.auth().user_grant("reader", &["reader"]).expect("a grant");
+    let root = Client::new(config(&[server.endpoint()]).request_timeout(PATIENT).credentials("root", "toor"))
+        .expect("a client");
+    root.users().add("reader", "secret").wait().expect("a user");
+    root.roles().add("reader").wait().expect("a role");
+    root.roles().grant_paths("reader", ["/watched/*"], Permission::Read).wait().expect("a permission");
+    root.users().grant("reader", ["reader"]).wait().expect("a grant");
 }
 
 fn as_reader(config: Config) -> Config {
@@ -95,7 +97,7 @@ mod long {
     fn guarantees_hold_over_tls_while_the_members_have_an_untrusted_certificate() {
         let files = TlsFiles::new();
         let laboratory = start(builder().tls(&files));
-        let setup = Setup { configure: &|config| config.ca_file(&files.ca_path()), ..Setup::new(&laboratory) };
+        let setup = Setup { configure: &|config| config.ca_file(files.ca_path()), ..Setup::new(&laboratory) };
         setup.check_with(Follower(Kind::Kill), |run| {
             // Only new connections see the certificate, so the writers at the other members continue.
             let _swapped = laboratory.swap_certificate(&files, &Authority::new("unknown").server(&["localhost"]));

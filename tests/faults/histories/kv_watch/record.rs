@@ -3,8 +3,8 @@
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
+use etcd_client::kv::{Batch, EventKind, KeyValue};
 use etcd_test_checker::watches::{Entry, Event, Guarantee, History, Request, Seen, Violation, check};
-use etcd_test_harness::{KeyValue, KvEvents};
 
 use super::writers::Write;
 
@@ -36,10 +36,13 @@ impl Record {
         self.seen().push((Instant::now(), seen));
     }
 
-    pub(super) fn note_batch(&self, KvEvents { is_state, revision, events }: KvEvents) {
-        assert!(events.iter().all(|event| event.is_delete == (event.kv.version == 0)), "{events:?}");
+    pub(super) fn note_batch(&self, Batch { is_state, revision, events, .. }: Batch) {
+        assert!(
+            events.iter().all(|event| (event.kind == EventKind::Delete) == (event.kv.version() == 0)),
+            "{events:?}"
+        );
         let events =
-            events.into_iter().map(|event| Event { entry: entry(event.kv), previous: event.prev_kv.map(entry) });
+            events.iter().map(|event| Event { entry: entry(&event.kv), previous: event.prev_kv.as_ref().map(entry) });
         self.note(match is_state {
             true => Seen::State { entries: events.map(|event| event.entry).collect(), revision },
             false => Seen::Batch { events: events.collect(), revision },
@@ -73,7 +76,7 @@ impl Verdict {
     }
 }
 
-pub(super) fn entry(KeyValue { key, value, version, create_revision, mod_revision, .. }: KeyValue) -> Entry {
-    let [key, value] = [key, value].map(|bytes| String::from_utf8(bytes).expect("text"));
-    Entry { key, value, version, create_revision, mod_revision }
+pub(super) fn entry(kv: &KeyValue) -> Entry {
+    let [key, value] = [kv.key(), kv.value()].map(|bytes| str::from_utf8(bytes).expect("text").to_owned());
+    Entry { key, value, version: kv.version(), create_revision: kv.create_revision(), mod_revision: kv.mod_revision() }
 }

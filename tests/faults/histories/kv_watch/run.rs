@@ -3,7 +3,8 @@
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::{Client, Config, Context};
+use etcd_client::{Config, Context};
+use etcd_test_clients::{config, starting_at_first};
 use etcd_test_support::{Laboratory, Relay, Skipped, wait_until};
 
 use super::go_client::GoProgram;
@@ -97,7 +98,7 @@ impl<'a> Setup<'a> {
         } else if scenario.has_balancer() {
             endpoints = vec![balancer.endpoint()];
         }
-        let client = || Client::starting_at_first(|| (self.configure)(logging(Config::new(&endpoints))), &endpoints[0]);
+        let client = || starting_at_first(&(self.configure)(logging(config(&endpoints))), &endpoints[0]);
         let (shared, stop) = (&client(), &Context::new());
         let go = self.go.map_or_else(Vec::new, |go| go.start(laboratory, &endpoints, writers));
         let of_go: Vec<_> = go.iter().map(|watch| watch.record.clone()).collect();

@@ -4,9 +4,9 @@ use std::sync::Mutex;
 use std::thread;
 use std::time::{Duration, Instant};
 
+use etcd_client::Context;
 use etcd_test_checker::Seeded;
 use etcd_test_checker::watches::{Entry, History};
-use etcd_test_harness::Context;
 use etcd_test_support::oracle::{Stored, V3Store};
 use etcd_test_support::{EtcdServer, wait_for, wait_until};
 
@@ -44,7 +44,7 @@ impl<'a> Writers<'a> {
 
     pub(super) fn run(&self, member: &EtcdServer, mut random: Seeded, stop: &Context) {
         let store = member.oracle().v3();
-        while stop.status() == 0 {
+        while stop.ended().is_none() {
             let (first, count) = (random.below(4) as usize, 1 + random.below(3) as usize);
             let keys = BUSY_KEYS.into_iter().cycle().skip(first).take(count);
             let keys = keys.chain((random.below(200) == 0).then_some(QUIET_KEY));

@@ -3,9 +3,9 @@
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V3};
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, KvGet, KvPut};
+use etcd_client::kv::PutOptions;
+use etcd_client::{Client, Config, Outcome, Output, Pending, Protocol};
+use etcd_test_clients::{PATIENT, client, config, metric};
 use etcd_test_support::ProxyKind::*;
 use etcd_test_support::etcd_program::skips_without;
 use etcd_test_support::relay::Fault;
@@ -17,30 +17,34 @@ fn builder() -> EtcdServerBuilder {
     EtcdServer::builder().enable_v2(false).plain()
 }
 
+fn patient_client(config: Config) -> Client {
+    Client::new(config.request_timeout(PATIENT)).expect("a client")
+}
+
 // HAProxy sends REFUSED_STREAM when its connection to the member closes, although the member has got the request.
 #[test]
 fn a_write_whose_answer_haproxy_has_lost_is_undecided_and_applied_once() {
     let server = builder().start();
     let (store, relay) = (server.oracle().v3(), Relay::to(server.endpoint()));
     let proxy = ReverseProxy::builder(HaproxyHttp2, &[relay.endpoint()]).start();
-    let if_absent = KvPut { prev_revision: Some(0), ..KvPut::default() };
+    let if_absent = PutOptions::new().prev_revision(0);
     for (key, is_connected, options) in
-        [("plain", true, KvPut::default()), ("first", false, KvPut::default()), ("conditional", true, if_absent)]
+        [("plain", true, PutOptions::new()), ("first", false, PutOptions::new()), ("conditional", true, if_absent)]
     {
-        let client = Config::new(&[proxy.endpoint()]).patient().build();
+        let client = patient_client(config(&[proxy.endpoint()]));
         if is_connected {
-            client.kv().get("other").expect("a get");
+            client.kv().get("other").wait().expect("a get");
         }
         let version = || store.all().iter().find(|stored| stored.key == key.as_bytes()).map(|stored| stored.version);
         relay.break_next("unanswered", Fault::LoseResponses);
         let result = thread::scope(|scope| {
-            let put = scope.spawn(|| client.kv().put_with(key, "unanswered", &options));
+            let put = scope.spawn(|| client.kv().put_with(key, "unanswered", &options).wait());
             wait_until("the put is stored", || version().is_some());
             relay.cut();
             put.join().expect("no panic")
         });
-        let outcome = result.as_ref().err().map(|failure| failure.outcome);
-        assert_eq!((outcome, version()), (Some(ETCD_MAYBE_APPLIED), Some(1)), "{key}: {result:?}");
+        let outcome = result.as_ref().err().map(|failure| failure.outcome());
+        assert_eq!((outcome, version()), (Some(Outcome::MaybeApplied), Some(1)), "{key}: {result:?}");
     }
 }
 
@@ -53,11 +57,11 @@ fn a_haproxy_that_retries_applies_a_write_twice() {
         .directives("option http-buffer-request")
         .directives("retry-on all-retryable-errors")
         .start();
-    let client = Config::new(&[proxy.endpoint()]).patient().build();
+    let client = patient_client(config(&[proxy.endpoint()]));
     let version = || store.all().first().map(|stored| stored.version);
     relay.break_next("unanswered", Fault::LoseResponses);
     thread::scope(|scope| {
-        scope.spawn(|| client.kv().put("key", "unanswered").expect("the answer to the proxy's second request"));
+        scope.spawn(|| client.kv().put("key", "unanswered").wait().expect("the answer to the proxy's second request"));
         wait_until("the put is stored", || version().is_some());
         relay.cut();
     });
@@ -73,10 +77,10 @@ fn the_first_writes_of_a_connection_pass_an_nginx_with_a_small_buffer() {
     let proxy = ReverseProxy::builder(Nginx, &[server.endpoint()]).directives("http2_body_preread_size 16k;").start();
     let before = server.oracle().v3().revision();
     for _ in 0..CLIENTS {
-        let client = Client::of(&proxy.endpoint());
+        let client = client(&proxy.endpoint());
         thread::scope(|scope| {
             for _ in 0..THREADS {
-                scope.spawn(|| client.kv().put("key", "value").expect("a put"));
+                scope.spawn(|| client.kv().put("key", "value").wait().expect("a put"));
             }
         });
     }
@@ -88,8 +92,8 @@ fn reads_succeed_while_nginx_sends_every_third_request_to_a_dead_member() {
     let cluster = EtcdCluster::start_with(3, builder());
     let proxy = ReverseProxy::builder(Nginx, &cluster.endpoints()).directives("grpc_next_upstream off;").start();
     cluster[cluster.followers()[0]].kill();
-    let client = Client::of(&proxy.endpoint());
-    (0..12).for_each(|_| drop(client.kv().get("key").expect("a get")));
+    let client = client(&proxy.endpoint());
+    (0..12).for_each(|_| drop(client.kv().get("key").wait().expect("a get")));
 }
 
 #[test]
@@ -105,59 +109,74 @@ fn a_mirror_grows_old_while_nginx_sends_its_watch_to_a_member_that_lags_and_its_
         .directives(&format!("location /etcdserverpb.Watch/ {{ grpc_pass {watched}; }}"))
         .start_in(laboratory);
     laboratory.in_client_namespace(|| {
-        let (client, store) = (Client::of(&proxy.endpoint()), laboratory.member(leader).oracle().v3());
-        let mirror = client.kv().mirror("config/").expect("a mirror");
-        mirror.wait(None, -1).expect("the first state");
-        mirror.wait(None, store.put("config/key", "old")).expect("an event");
+        let (client, store) = (client(&proxy.endpoint()), laboratory.member(leader).oracle().v3());
+        let mirror = client.mirror("config/").expect("a mirror");
+        mirror.sync().wait().expect("the first state");
+        mirror.wait_for(store.put("config/key", "old")).wait().expect("an event");
 
         let Ok(cut) = laboratory.cut_off_from_peers(lagging) else { return };
         let (revision, written) = (store.put("config/key", "new"), Instant::now());
         wait_until("the member has lagged for long", || {
-            let (missed_for, age_ms) = (written.elapsed(), mirror.age_ms());
-            let is_honest = mirror.revision() >= revision || age_ms >= missed_for.as_millis() as i64;
+            let (missed_for, age_ms) = (written.elapsed(), mirror.age().expect("an age").as_millis());
+            let is_honest = mirror.revision() >= Some(revision) || age_ms >= missed_for.as_millis();
             assert!(is_honest, "the mirror has missed a write for {missed_for:?}, and gives its age as {age_ms} ms");
             missed_for > LAG
         });
-        let is_current = mirror.wait(Some(&Context::with_timeout_ms(1000)), -1).is_ok();
-        assert!(!is_current || mirror.revision() >= revision, "the mirror calls itself current");
+        let is_current = mirror.sync().timeout(Duration::from_secs(1)).wait().is_ok();
+        assert!(!is_current || mirror.revision() >= Some(revision), "the mirror calls itself current");
 
         cut.end();
-        mirror.wait(Some(&Context::with_timeout_ms(30_000)), revision).expect("the mirror catches up");
+        mirror.wait_for(revision).timeout(Duration::from_secs(30)).wait().expect("the mirror catches up");
     });
 }
 
 /// These calls have the same answer over both protocols.
-fn assert_tells_of_the_cluster(new_client: impl Fn() -> Client, server: &EtcdServer) {
-    assert_eq!(new_client().health(None), Ok(true));
-    assert!(new_client().version().expect("a version").0.starts_with("3."));
-    assert_eq!(new_client().members_list(None).expect("the members")[0].name, server.name());
-    assert_eq!(new_client().members_leader(None).expect("the leader").name, server.name());
+fn assert_tells_of_the_cluster(config: &Config, server: &EtcdServer) {
+    assert!(new_client(config).health(None).wait().expect("the health"));
+    assert!(new_client(config).version().wait().expect("a version").server.starts_with("3."));
+    assert_eq!(new_client(config).members().list().wait().expect("the members")[0].name, server.name());
+    assert_eq!(new_client(config).members().leader().wait().expect("the leader").name, server.name());
 }
 
-fn assert_finds_v3(config: impl Fn() -> Config, server: &EtcdServer) {
-    assert_tells_of_the_cluster(|| config().build(), server);
-    assert_eq!(config().build().auth().user_list(), Ok(Vec::new()));
-    let client = config().build();
-    client.create("/key", "value").expect("a create");
-    assert_eq!(client.protocol(), ETCD_PROTOCOL_V3);
+fn new_client(config: &Config) -> Client {
+    Client::new(config.clone()).expect("a client")
+}
+
+fn assert_finds_v3(config: &Config, server: &EtcdServer) {
+    assert_tells_of_the_cluster(config, server);
+    assert_eq!(new_client(config).users().list().wait().expect("the users"), Vec::<String>::new());
+    let client = new_client(config);
+    client.keys().create("/key", "value").wait().expect("a create");
+    assert_eq!(client.protocol(), Protocol::V3);
 }
 
 /// The proxy's answer could also mean that a member with the v2 API is down, and a guess could choose the wrong store.
-fn assert_asks_for_the_protocol(config: impl Fn() -> Config, server: &EtcdServer) {
-    assert_tells_of_the_cluster(|| config().build(), server);
-    let client = config().build();
-    for failure in [client.create("/key", "value").expect_err("no v2"), client.auth().user_list().expect_err("no v2")] {
-        assert!(failure.message.contains("etcd_config_set_protocol"), "{failure:?}");
+fn assert_asks_for_the_protocol(config: &Config, server: &EtcdServer) {
+    assert_tells_of_the_cluster(config, server);
+    let client = new_client(config);
+    let failures = [
+        client.keys().create("/key", "value").wait().expect_err("no v2"),
+        client.users().list().wait().expect_err("no v2"),
+    ];
+    for failure in failures {
+        assert!(failure.to_string().contains("Config::protocol"), "{failure:?}");
     }
-    assert_eq!(client.protocol(), ETCD_PROTOCOL_AUTO);
-    assert_finds_v3(|| config().protocol(ETCD_PROTOCOL_V3), server);
+    assert_eq!(client.protocol(), Protocol::Auto);
+    assert_finds_v3(&config.clone().protocol(Protocol::V3), server);
 }
 
 #[test]
 fn v3_is_found_behind_a_plain_nginx() {
     let server = builder().start();
     let proxy = ReverseProxy::builder(Nginx, &[server.endpoint()]).start();
-    assert_finds_v3(|| Config::new(&[proxy.endpoint()]), &server);
+    assert_finds_v3(&config(&[proxy.endpoint()]), &server);
+}
+
+fn run_together<T: Output>(start: impl Fn(u8) -> Pending<T>, what: &str) {
+    let calls: Vec<_> = (0..40).map(start).collect();
+    for call in calls {
+        call.wait().expect(what);
+    }
 }
 
 #[test]
@@ -167,14 +186,13 @@ fn concurrent_calls_pass_a_proxy_that_lets_no_transaction_through() {
         let filter = format!("location = /etcdserverpb.KV/Txn {{ return {answer}; }}");
         let proxy = ReverseProxy::builder(Nginx, &[server.endpoint()]).directives(&filter).start();
         for is_write in [true, false] {
-            let client = Config::new(&[proxy.endpoint()]).patient().set("batch_writes", "true").build();
-            let start = |key: u8| match is_write {
-                true => client.kv().put_async([key], "", &KvPut::default()),
-                false => client.kv().get_async([key], &KvGet::default()),
-            };
+            let client = patient_client(config(&[proxy.endpoint()]).set("batch_writes", "true"));
             wait_until("a batch was tried", || {
-                (0..40).map(start).collect::<Vec<_>>().iter().for_each(|call| drop(call.finish_kv().expect(answer)));
-                client.metric("batches_total") > 0.0
+                match is_write {
+                    true => run_together(|key| client.kv().put([key], "").start(), answer),
+                    false => run_together(|key| client.kv().get([key]).start(), answer),
+                }
+                metric(&client, "batches_total") > 0.0
             });
         }
     }
@@ -185,13 +203,14 @@ fn an_append_offers_fewer_names_where_a_proxy_limits_the_size_of_requests() {
     let server = builder().start();
     let limit = "location = /etcdserverpb.KV/Txn { client_max_body_size 32k; grpc_pass grpc://etcd; }";
     let proxy = ReverseProxy::builder(Nginx, &[server.endpoint()]).directives(limit).start();
-    let producers = [(); 2].map(|()| Config::new(&[proxy.endpoint()]).protocol(ETCD_PROTOCOL_V3).patient().build());
+    let producers = [(); 2].map(|()| patient_client(config(&[proxy.endpoint()]).protocol(Protocol::V3)));
     let value = "x".repeat(20_000);
     // Each finds that the other has appended since its own last entry.
     for producer in producers.iter().cycle().take(6) {
-        producer.create_in_order("/jobs", &value, None).expect("an append");
+        producer.keys().create_in_order("/jobs", &value).wait().expect("an append");
     }
-    assert_eq!(producers[0].get("/jobs").expect("a listing").node.expect("a node").children.len(), 6);
+    let listing = producers[0].keys().get("/jobs").wait().expect("a listing");
+    assert_eq!(listing.node().expect("a node").children().len(), 6);
 }
 
 // With TLS, nginx takes HTTP/1.1 and passes it on as gRPC.
@@ -202,7 +221,7 @@ fn v3_is_found_behind_an_nginx_that_passes_on_a_415() {
     }
     let (server, files) = (builder().version("3.7").start(), TlsFiles::new());
     let proxy = ReverseProxy::builder(Nginx, &[server.endpoint()]).tls(&files).start();
-    assert_finds_v3(|| Config::new(&[proxy.endpoint()]).ca_file(&files.ca_path()), &server);
+    assert_finds_v3(&config(&[proxy.endpoint()]).ca_file(files.ca_path()), &server);
 }
 
 // Older etcds reset the stream, which nginx reports as 502.
@@ -210,12 +229,12 @@ fn v3_is_found_behind_an_nginx_that_passes_on_a_415() {
 fn the_error_names_the_setting_behind_an_nginx_that_answers_502() {
     let (server, files) = (builder().version("3.4").start(), TlsFiles::new());
     let proxy = ReverseProxy::builder(Nginx, &[server.endpoint()]).tls(&files).start();
-    assert_asks_for_the_protocol(|| Config::new(&[proxy.endpoint()]).ca_file(&files.ca_path()), &server);
+    assert_asks_for_the_protocol(&config(&[proxy.endpoint()]).ca_file(files.ca_path()), &server);
 }
 
 #[test]
 fn the_error_names_the_setting_behind_a_haproxy_that_closes_the_connection() {
     let server = builder().start();
     let proxy = ReverseProxy::builder(HaproxyHttp2, &[server.endpoint()]).start();
-    assert_asks_for_the_protocol(|| Config::new(&[proxy.endpoint()]), &server);
+    assert_asks_for_the_protocol(&config(&[proxy.endpoint()]), &server);
 }

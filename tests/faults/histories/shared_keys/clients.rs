@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use etcd_test_harness::capi::admin::roles::ETCD_READ_WRITE;
-use etcd_test_harness::capi::status::{ETCD_API_KEY_NOT_FOUND, ETCD_API_UNAUTHORIZED};
-use etcd_test_harness::{Client, Config};
+use etcd_client::admin::Permission;
+use etcd_client::{ApiCode, Client, Config};
+use etcd_test_clients::PATIENT;
 use etcd_test_load::shared_keys::DIRECTORY;
 use etcd_test_support::relay::Mode;
 use etcd_test_support::{Api, EtcdServer, Laboratory, Relay, wait_until};
@@ -17,7 +17,7 @@ const TENANT: &str = "app";
 const PASSWORD: &str = "secret";
 const LONG_LINK: Mode = Mode::Slow { delay: Duration::from_millis(15), bytes_per_second: 100_000_000 };
 /// The observer soon leaves a member that has stopped, so that the checker excuses little more than the outage.
-const OBSERVER_TIMEOUT_MS: i64 = 1000;
+const OBSERVER_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Who {
@@ -56,9 +56,9 @@ impl Clients {
         let far_endpoints: Vec<_> = links.iter().map(Relay::endpoint).collect();
         Clients {
             near: LoadClient::new(config(&endpoints, "root")),
-            tenant: config(&endpoints, TENANT).build(),
-            far: config(&far_endpoints, "root").build(),
-            observer: config(&endpoints, "root").request_timeout_ms(OBSERVER_TIMEOUT_MS).build(),
+            tenant: Client::new(config(&endpoints, TENANT)).expect("a client"),
+            far: Client::new(config(&far_endpoints, "root")).expect("a client"),
+            observer: Client::new(config(&endpoints, "root").request_timeout(OBSERVER_TIMEOUT)).expect("a client"),
             _links: links,
         }
     }
@@ -73,25 +73,30 @@ impl Clients {
 }
 
 fn config(endpoints: &[String], user: &str) -> Config {
-    logging(Config::new(endpoints)).credentials(user, PASSWORD)
+    logging(etcd_test_clients::config(endpoints)).credentials(user, PASSWORD)
 }
 
 fn add_tenant(cluster: &Laboratory, api: Api) {
     match api {
         Api::V2 => cluster.member(0).add_narrow_v2_user(TENANT, PASSWORD),
         Api::V3 => {
-            let root = config(&[cluster.member(0).endpoint()], "root").patient().build();
-            root.auth().role_add(TENANT).expect("a role");
-            root.auth().role_grant(TENANT, &[&format!("{DIRECTORY}*")], ETCD_READ_WRITE).expect("its rights");
-            root.auth().user_add(TENANT, PASSWORD).expect("a user");
-            root.auth().user_grant(TENANT, &[TENANT]).expect("the user's role");
+            let root = Client::new(config(&[cluster.member(0).endpoint()], "root").request_timeout(PATIENT))
+                .expect("a client");
+            root.roles().add(TENANT).wait().expect("a role");
+            root.roles()
+                .grant_paths(TENANT, [format!("{DIRECTORY}*")], Permission::ReadWrite)
+                .wait()
+                .expect("its rights");
+            root.users().add(TENANT, PASSWORD).wait().expect("a user");
+            root.users().grant(TENANT, [TENANT]).wait().expect("the user's role");
         }
     }
     for endpoint in cluster.endpoints() {
-        let tenant = config(&[endpoint], TENANT).patient().build();
-        let refusal = |key: &str| tenant.get(key).expect_err("an empty store").api_code;
+        let tenant = Client::new(config(&[endpoint], TENANT).request_timeout(PATIENT)).expect("a client");
+        let refusal = |key: &str| tenant.keys().get(key).wait().expect_err("an empty store").api_code();
         wait_until("the member knows the tenant's rights", || {
-            refusal(&format!("{DIRECTORY}key")) == ETCD_API_KEY_NOT_FOUND && refusal("/other") == ETCD_API_UNAUTHORIZED
+            refusal(&format!("{DIRECTORY}key")) == Some(ApiCode::KEY_NOT_FOUND)
+                && refusal("/other") == Some(ApiCode::UNAUTHORIZED)
         });
     }
 }

@@ -5,10 +5,9 @@ use std::sync::{Mutex, MutexGuard};
 use std::thread;
 use std::time::Duration;
 
+use etcd_client::{ApiCode, Client};
 use etcd_test_checker::Clock;
 use etcd_test_checker::shared_keys::{Call, History, Outcome, Pulse};
-use etcd_test_harness::Client;
-use etcd_test_harness::capi::refusal_codes::ETCD_API_LEASE_NOT_FOUND;
 use etcd_test_load::shared_keys::{BRIEF_KEYS, DIRECTORY, Recorder, Role, Stage, Watching, Worker};
 use etcd_test_support::{wait_for, wait_until};
 
@@ -48,7 +47,7 @@ impl Run<'_> {
         println!("{:.3} s: the history begins", elapsed());
         let progress = Progress::of(threads.len());
         let run = Run { clients, clock: Clock::start(), history: Mutex::default(), is_calm: true.into(), progress };
-        let first_index = clients.near.set(PULSE_KEY, "").expect("a healthy cluster").index;
+        let first_index = clients.near.keys().set(PULSE_KEY, "").wait().expect("a healthy cluster").index();
         let positions = WATCHERS.map(|_| AtomicU64::new(first_index));
         let is_over = &AtomicBool::new(false);
         thread::scope(|scope| {
@@ -109,8 +108,8 @@ impl Run<'_> {
         while !is_over.load(Relaxed) {
             let start = self.now();
             // The term comes first, because a later one could be that of a leader which has committed nothing yet.
-            if let Ok(status) = observer.maintenance().status(None)
-                && observer.set(PULSE_KEY, "").is_ok()
+            if let Ok(status) = observer.maintenance().status(None).wait()
+                && observer.keys().set(PULSE_KEY, "").wait().is_ok()
                 && has_leader_caught_up(observer)
             {
                 self.history().pulses.push(Pulse { during: start..self.now(), term: status.raft_term });
@@ -126,7 +125,7 @@ impl Run<'_> {
             recorder.get(BRIEF_KEYS, true).is_some_and(|left| left.is_empty())
         });
         let files = wait_for("a listing of all keys", || recorder.get(DIRECTORY, true));
-        let leases = wait_for("the list of leases", || self.clients.near.lease_list(None).ok());
+        let leases = wait_for("the list of leases", || self.clients.near.leases().list().wait().ok());
         let used = files.iter().filter(|file| file.ttl.is_some()).count();
         self.history().empty_leases = leases.len().saturating_sub(used);
     }
@@ -150,7 +149,8 @@ impl Run<'_> {
 /// The leader answers a question about a lease only when it has applied all that is committed. Its followers can be quicker.
 fn has_leader_caught_up(observer: &Client) -> bool {
     const NO_SUCH_LEASE: i64 = 1;
-    observer.lease_get(None, NO_SUCH_LEASE, false).is_err_and(|failure| failure.api_code == ETCD_API_LEASE_NOT_FOUND)
+    let lease = observer.leases().get(NO_SUCH_LEASE).wait();
+    lease.is_err_and(|failure| failure.api_code() == Some(ApiCode::LEASE_NOT_FOUND))
 }
 
 impl Stage for Run<'_> {

@@ -1,9 +1,11 @@
 //! Random calls of the keys API on one key, and their results as the checker's answers.
 
+use etcd_client::keys::{DeleteOptions, PrevExist, Response, SetOptions};
+use etcd_client::{ApiCode, Client, Context, Error, Outcome, Result};
 use etcd_test_checker::{Answer, Call, Held, Seeded};
-use etcd_test_harness::capi::keys::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST};
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Context, Delete, Failure, Get, Response, Set};
+use etcd_test_clients::text;
+
+use crate::within;
 
 /// Makes one call with `make`, after a get where its condition needs one.
 pub fn make_random(random: &mut Seeded, value: String, mut make: impl FnMut(Call) -> Answer) {
@@ -28,52 +30,52 @@ pub fn make_random(random: &mut Seeded, value: String, mut make: impl FnMut(Call
     make(call);
 }
 
-pub fn carry_out(client: &Client, context: Option<&Context>, key: &str, call: &Call) -> Result<Response, Failure> {
-    let none = Set::default();
-    let set = |value: &str, condition: Set<'_>| client.set_with(context, key, value, &condition);
-    let delete = |condition: Delete<'_>| client.delete_with(context, key, &condition);
-    match call {
-        Call::Get => client.get_with(context, key, &Get::default()),
-        Call::Set { value } => set(value, none),
-        Call::Create { value } => set(value, Set { prev_exist: ETCD_PREV_NO_EXIST, ..none }),
-        Call::Update { value } => set(value, Set { prev_exist: ETCD_PREV_EXIST, ..none }),
-        Call::SwapValue { previous, value } => set(value, Set { prev_value: Some(previous), ..none }),
-        Call::SwapIndex { previous, value } => set(value, Set { prev_index: *previous, ..none }),
-        Call::Delete => delete(Delete::default()),
-        Call::DeleteValue { previous } => delete(Delete { prev_value: Some(previous), ..Delete::default() }),
-        Call::DeleteIndex { previous } => delete(Delete { prev_index: *previous, ..Delete::default() }),
-    }
+pub fn carry_out(client: &Client, context: Option<&Context>, key: &str, call: &Call) -> Result<Response> {
+    let keys = client.keys();
+    let set = |value: &str, condition: SetOptions| keys.set_with(key, value, &condition);
+    let delete = |condition: DeleteOptions| keys.delete_with(key, &condition);
+    let prepared = match call {
+        Call::Get => keys.get(key),
+        Call::Set { value } => keys.set(key, value),
+        Call::Create { value } => set(value, SetOptions::new().prev_exist(PrevExist::NoExist)),
+        Call::Update { value } => set(value, SetOptions::new().prev_exist(PrevExist::Exist)),
+        Call::SwapValue { previous, value } => set(value, SetOptions::new().prev_value(previous)),
+        Call::SwapIndex { previous, value } => set(value, SetOptions::new().prev_index(*previous)),
+        Call::Delete => keys.delete(key),
+        Call::DeleteValue { previous } => delete(DeleteOptions::new().prev_value(previous)),
+        Call::DeleteIndex { previous } => delete(DeleteOptions::new().prev_index(*previous)),
+    };
+    within(context, prepared).wait()
 }
 
-pub fn answer(call: &Call, result: &Result<Response, Failure>) -> Answer {
+pub fn answer(call: &Call, result: &Result<Response>) -> Answer {
     match result {
         Ok(response) => {
-            let node = response.node.as_ref().expect("a node");
+            let node = response.node().expect("a node");
             match call {
                 Call::Get => Answer::Found {
-                    value: node.value.clone(),
-                    modified_index: node.modified_index,
-                    etcd_index: response.index,
+                    value: text(node.value()),
+                    modified_index: node.modified_index(),
+                    etcd_index: response.index(),
                 },
-                _ => Answer::Done { modified_index: Some(node.modified_index) },
+                _ => Answer::Done { modified_index: Some(node.modified_index()) },
             }
         }
-        Err(failure) if is_told_by_the_store(failure) => Answer::Refused {
-            code: failure.api_code as u32,
-            etcd_index: failure.api_index,
-            held: failure.api_cause.as_deref().and_then(|cause| held(call, cause)),
+        Err(error) if is_told_by_the_store(error) => Answer::Refused {
+            code: i32::from(error.api_code().expect("a code")) as u32,
+            etcd_index: error.api_index().unwrap_or(0),
+            held: error.api_cause().and_then(|cause| held(call, cause)),
         },
-        Err(failure) => match failure.outcome {
-            ETCD_NOT_APPLIED => Answer::NotApplied,
-            ETCD_MAYBE_APPLIED => Answer::Maybe,
-            ETCD_APPLIED => Answer::Done { modified_index: None },
-            other => panic!("an unknown outcome, {other}: {failure:?}"),
+        Err(error) => match error.outcome() {
+            Outcome::NotApplied => Answer::NotApplied,
+            Outcome::MaybeApplied => Answer::Maybe,
+            Outcome::Applied => Answer::Done { modified_index: None },
         },
     }
 }
 
-pub(crate) fn is_told_by_the_store(failure: &Failure) -> bool {
-    [ETCD_API_KEY_NOT_FOUND, ETCD_API_COMPARE_FAILED, ETCD_API_NODE_EXIST].contains(&failure.api_code)
+pub(crate) fn is_told_by_the_store(error: &Error) -> bool {
+    matches!(error.api_code(), Some(ApiCode::KEY_NOT_FOUND | ApiCode::COMPARE_FAILED | ApiCode::NODE_EXIST))
 }
 
 /// The second of "[wanted != held]", the cause of a 101.

@@ -6,3 +6,13 @@ pub mod keys_calls;
 pub mod kv_calls;
 pub mod kv_requests;
 pub mod shared_keys;
+
+use etcd_client::{Call, Context, Output};
+
+/// Without a context, the call has the client's request timeout.
+pub fn within<T: Output>(context: Option<&Context>, call: Call<T>) -> Call<T> {
+    match context {
+        Some(context) => call.context(context),
+        None => call,
+    }
+}

@@ -1,9 +1,8 @@
 //! The calls of one thread.
 
+use etcd_client::keys::{DeleteOptions, PrevExist, SetOptions};
 use etcd_test_checker::Seeded;
 use etcd_test_checker::shared_keys::SECOND;
-use etcd_test_harness::capi::keys::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST};
-use etcd_test_harness::{Delete, Set};
 use serde::{Deserialize, Serialize};
 
 use super::recorder::Recorder;
@@ -26,8 +25,6 @@ const JOBS: &str = "/app/jobs";
 /// Its directories have TTLs, and none is below that of a key in it.
 const SERVICES: &str = "/app/services";
 const SERVICE_TTLS: &[u64] = &[3, 3, 3, 4];
-
-const RECURSIVE: Delete<'static> = Delete { recursive: true, dir: false, prev_value: None, prev_index: 0 };
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Role {
@@ -70,18 +67,18 @@ impl<'a> Worker<'a> {
     /// Makes one call, or a few that belong together.
     pub fn step(&mut self, role: Role) {
         let recorder = self.recorder;
-        let quiet = Set { no_value_on_success: true, ..Set::default() };
+        let quiet = SetOptions::new().no_value_on_success(true);
         match role {
             Role::Mixed => self.use_anything(),
             Role::Registrar => self.use_service(),
             Role::Appender => recorder.append(BUSY_QUEUE, &self.new_value(), None),
-            Role::Refresher if self.values > 0 => recorder.refresh(BUSY_KEY, HOUR, Set::default()),
-            Role::Refresher | Role::Setter => recorder.set(BUSY_KEY, &self.new_value(), Some(HOUR), Set::default()),
+            Role::Refresher if self.values > 0 => recorder.refresh(BUSY_KEY, HOUR, SetOptions::new()),
+            Role::Refresher | Role::Setter => recorder.set(BUSY_KEY, &self.new_value(), Some(HOUR), SetOptions::new()),
             Role::QuietSetter => recorder.set(BUSY_KEY, &self.new_value(), Some(HOUR), quiet),
             Role::Reader => drop(recorder.get(BUSY_KEY, false)),
             Role::Producer => recorder.append(JOBS, &self.new_value(), Some(HOUR)),
             Role::Consumer => self.consume(JOBS, usize::MAX),
-            Role::Sweeper => recorder.delete(JOBS, RECURSIVE),
+            Role::Sweeper => recorder.delete(JOBS, DeleteOptions::new().recursive(true)),
         }
     }
 
@@ -99,7 +96,7 @@ impl<'a> Worker<'a> {
         let value = self.new_value();
         match self.random.below(10) {
             0..2 => self.read(LASTING_KEYS),
-            2 => self.recorder.set(&key, &value, None, Set::default()),
+            2 => self.recorder.set(&key, &value, None, SetOptions::new()),
             _ => self.use_key(&key, LONG_TTLS),
         }
     }
@@ -110,7 +107,7 @@ impl<'a> Worker<'a> {
         let key = format!("{BRIEF_KEYS}/{}", first + self.random.below(2));
         match self.random.below(10) {
             0..3 => self.read(BRIEF_KEYS),
-            3 => self.recorder.delete(&key, Delete::default()),
+            3 => self.recorder.delete(&key, DeleteOptions::new()),
             _ => self.use_key(&key, BRIEF_TTLS),
         }
     }
@@ -121,8 +118,8 @@ impl<'a> Worker<'a> {
         let key = format!("{branch}/{}", self.random.below(2));
         match self.random.below(10) {
             0 => self.read(TREES),
-            1 => self.recorder.delete(&tree, RECURSIVE),
-            2 => self.recorder.delete(&branch, RECURSIVE),
+            1 => self.recorder.delete(&tree, DeleteOptions::new().recursive(true)),
+            2 => self.recorder.delete(&branch, DeleteOptions::new().recursive(true)),
             3..5 => self.use_key(&key, BRIEF_TTLS),
             _ => self.use_key(&key, LONG_TTLS),
         }
@@ -135,15 +132,15 @@ impl<'a> Worker<'a> {
         let key = format!("{service}/{}", self.random.choose(&["host", "port", "deep/er/key"]));
         let ttl = Some(*self.random.choose(SERVICE_TTLS));
         let value = self.new_value();
-        let plain = Set::default();
-        let update = Set { prev_exist: ETCD_PREV_EXIST, ..plain };
+        let plain = SetOptions::new();
+        let update = SetOptions::new().prev_exist(PrevExist::Exist);
         match self.random.below(40) {
             0..8 => self.read(SERVICES),
-            8..14 => self.recorder.set_directory(&service, ttl, Set { prev_exist: ETCD_PREV_NO_EXIST, ..plain }),
-            14..18 => self.recorder.set_directory(&service, ttl, Set { refresh: true, ..update }),
+            8..14 => self.recorder.set_directory(&service, ttl, plain.prev_exist(PrevExist::NoExist)),
+            14..18 => self.recorder.set_directory(&service, ttl, update.refresh(true)),
             18..21 => self.recorder.set_directory(&service, ttl, update),
             21 if number.is_multiple_of(4) => self.recorder.set_directory(&service, None, update),
-            22 => self.recorder.delete(&service, RECURSIVE),
+            22 => self.recorder.delete(&service, DeleteOptions::new().recursive(true)),
             23..26 => self.recorder.set(&format!("{service}/beat"), &value, Some(3), plain),
             26 => self.recorder.set(&key, &value, Some(2), plain),
             27..30 => self.recorder.append(&format!("{service}/jobs"), &value, None),
@@ -157,7 +154,7 @@ impl<'a> Worker<'a> {
         let ttl = *self.random.choose(&[None, Some(3), Some(HOUR)]);
         let value = self.new_value();
         match self.random.below(10) {
-            0 => self.recorder.delete(&queue, RECURSIVE),
+            0 => self.recorder.delete(&queue, DeleteOptions::new().recursive(true)),
             1..4 => self.consume(&queue, 1),
             _ => self.recorder.append(&queue, &value, ttl),
         }
@@ -166,22 +163,22 @@ impl<'a> Worker<'a> {
     fn use_key(&mut self, key: &str, ttls: &[u64]) {
         let ttl = *self.random.choose(ttls);
         let value = self.new_value();
-        let plain = Set::default();
+        let plain = SetOptions::new();
         match self.random.below(12) {
             0 => self.read(key),
             1..5 => self.recorder.set(key, &value, Some(ttl), plain),
-            5 => self.recorder.set(key, &value, Some(ttl), Set { no_value_on_success: true, ..plain }),
-            6 => self.recorder.set(key, &value, Some(ttl), Set { prev_exist: ETCD_PREV_NO_EXIST, ..plain }),
+            5 => self.recorder.set(key, &value, Some(ttl), plain.no_value_on_success(true)),
+            6 => self.recorder.set(key, &value, Some(ttl), plain.prev_exist(PrevExist::NoExist)),
             7 => self.recorder.refresh(key, ttl, plain),
-            8 => self.recorder.refresh(key, ttl, Set { prev_exist: ETCD_PREV_EXIST, ..plain }),
+            8 => self.recorder.refresh(key, ttl, plain.prev_exist(PrevExist::Exist)),
             _ => self.swap(key, &value, ttl),
         }
     }
 
     fn swap(&mut self, key: &str, value: &str, ttl: u64) {
         let Some(found) = self.recorder.get(key, true).unwrap_or_default().pop() else { return };
-        let same_index = Set { prev_index: found.modified_index, ..Set::default() };
-        let same_value = Set { prev_value: Some(&found.value), ..Set::default() };
+        let same_index = SetOptions::new().prev_index(found.modified_index);
+        let same_value = SetOptions::new().prev_value(&found.value);
         match self.random.below(3) {
             0 => self.recorder.set(key, value, Some(ttl), same_index),
             1 => self.recorder.set(key, value, Some(ttl), same_value),
@@ -191,7 +188,7 @@ impl<'a> Worker<'a> {
 
     fn consume(&self, queue: &str, most: usize) {
         for entry in self.recorder.get(queue, true).unwrap_or_default().iter().take(most) {
-            self.recorder.delete(&entry.key, Delete { prev_index: entry.modified_index, ..Delete::default() });
+            self.recorder.delete(&entry.key, DeleteOptions::new().prev_index(entry.modified_index));
         }
     }
 
