@@ -1,7 +1,8 @@
 //! Members, users and roles, as both clients can manage them.
 
-use etcd_test_harness::{Client, Failure, Member};
-use serde::Serialize;
+use etcd_client::admin::{Member, Permission, RolePrefixes};
+use etcd_client::{Client, Error};
+use serde::{Serialize, Serializer};
 
 use crate::answer::Answer;
 
@@ -47,39 +48,48 @@ pub(crate) enum Admin {
     #[serde(rename = "roles.list")]
     RoleList,
     #[serde(rename = "roles.grant")]
-    RoleGrant { role: String, prefixes: Vec<String>, permission: i32 },
+    RoleGrant {
+        role: String,
+        prefixes: Vec<String>,
+        #[serde(serialize_with = "as_number")]
+        permission: Permission,
+    },
     #[serde(rename = "roles.revoke")]
-    RoleRevoke { role: String, prefixes: Vec<String>, permission: i32 },
+    RoleRevoke {
+        role: String,
+        prefixes: Vec<String>,
+        #[serde(serialize_with = "as_number")]
+        permission: Permission,
+    },
 }
 
 impl Admin {
-    /// Makes the call over the C ABI.
+    /// Makes the call with our client.
     pub(crate) fn run(&self, client: &Client) -> Answer {
-        let auth = client.auth();
         match self {
-            Admin::MembersList => client.members_list(None).map(members).into(),
-            Admin::MembersLeader => client.members_leader(None).map(one_member).into(),
-            Admin::MembersAdd { peer_urls } => client.members_add(None, &peer_urls[0]).map(one_member).into(),
-            Admin::MembersRemove { id } => done(client.members_remove(None, id)),
-            Admin::MembersUpdate { id, peer_urls } => done(client.members_update(None, id, &texts(peer_urls))),
-            Admin::AuthEnable => done(auth.enable()),
-            Admin::AuthDisable => done(auth.disable()),
-            Admin::UserAdd { user, password } => done(auth.user_add(user, password)),
-            Admin::UserChangePassword { user, password } => done(auth.user_change_password(user, password)),
-            Admin::UserRemove { user } => done(auth.user_remove(user)),
-            Admin::UserGet { user } => auth.user_get(user).into(),
-            Admin::UserList => auth.user_list().into(),
-            Admin::UserGrant { user, roles } => done(auth.user_grant(user, &texts(roles))),
-            Admin::UserRevoke { user, roles } => done(auth.user_revoke(user, &texts(roles))),
-            Admin::RoleAdd { role } => done(auth.role_add(role)),
-            Admin::RoleRemove { role } => done(auth.role_remove(role)),
-            Admin::RoleGet { role } => auth.role_get(role).map(permissions).into(),
-            Admin::RoleList => auth.role_list().into(),
+            Admin::MembersList => client.members().list().wait().map(members).into(),
+            Admin::MembersLeader => client.members().leader().wait().map(one_member).into(),
+            Admin::MembersAdd { peer_urls } => client.members().add(peer_urls).wait().map(one_member).into(),
+            Admin::MembersRemove { id } => done(client.members().remove(member_id(id)).wait()),
+            Admin::MembersUpdate { id, peer_urls } => done(client.members().update(member_id(id), peer_urls).wait()),
+            Admin::AuthEnable => done(client.auth().enable().wait()),
+            Admin::AuthDisable => done(client.auth().disable().wait()),
+            Admin::UserAdd { user, password } => done(client.users().add(user, password).wait()),
+            Admin::UserChangePassword { user, password } => done(client.users().change_password(user, password).wait()),
+            Admin::UserRemove { user } => done(client.users().remove(user).wait()),
+            Admin::UserGet { user } => client.users().roles(user).wait().into(),
+            Admin::UserList => client.users().list().wait().into(),
+            Admin::UserGrant { user, roles } => done(client.users().grant(user, roles).wait()),
+            Admin::UserRevoke { user, roles } => done(client.users().revoke(user, roles).wait()),
+            Admin::RoleAdd { role } => done(client.roles().add(role).wait()),
+            Admin::RoleRemove { role } => done(client.roles().remove(role).wait()),
+            Admin::RoleGet { role } => client.roles().paths(role).wait().map(permissions).into(),
+            Admin::RoleList => client.roles().list().wait().into(),
             Admin::RoleGrant { role, prefixes, permission } => {
-                done(auth.role_grant(role, &texts(prefixes), *permission))
+                done(client.roles().grant_paths(role, prefixes, *permission).wait())
             }
             Admin::RoleRevoke { role, prefixes, permission } => {
-                done(auth.role_revoke(role, &texts(prefixes), *permission))
+                done(client.roles().revoke_paths(role, prefixes, *permission).wait())
             }
         }
     }
@@ -87,7 +97,6 @@ impl Admin {
     /// The names that become one segment of the URL's path.
     pub(crate) fn segment(&self) -> Option<&str> {
         match self {
-            Admin::MembersRemove { id } | Admin::MembersUpdate { id, .. } => Some(id),
             Admin::UserAdd { user, .. }
             | Admin::UserChangePassword { user, .. }
             | Admin::UserRemove { user }
@@ -137,11 +146,17 @@ pub(crate) const OWN_ID: &str = "OWN-ID";
 /// Stands for its peer URL.
 pub(crate) const OWN_PEER_URL: &str = "OWN-PEER-URL";
 
-fn texts(list: &[String]) -> Vec<&str> {
-    list.iter().map(String::as_str).collect()
+/// The Go client numbers them in the same order.
+fn as_number<S: Serializer>(permission: &Permission, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_u8(*permission as u8)
 }
 
-fn done(result: Result<(), Failure>) -> Answer {
+/// The Go client takes an id as text.
+fn member_id(id: &str) -> u64 {
+    u64::from_str_radix(id, 16).expect("a hexadecimal id")
+}
+
+fn done(result: Result<(), Error>) -> Answer {
     result.map(|()| Vec::new()).into()
 }
 
@@ -152,7 +167,7 @@ fn one_member(member: Member) -> Vec<String> {
 /// As the Go driver lays them out.
 fn members(list: Vec<Member>) -> Vec<String> {
     let lines = |member: Member| {
-        let named = [format!("id {}", member.id), format!("name {}", member.name)];
+        let named = [format!("id {:x}", member.id), format!("name {}", member.name)];
         let peers = member.peer_urls.into_iter().map(|url| format!("peer {url}"));
         let clients = member.client_urls.into_iter().map(|url| format!("client {url}"));
         named.into_iter().chain(peers).chain(clients).collect::<Vec<_>>()
@@ -160,7 +175,7 @@ fn members(list: Vec<Member>) -> Vec<String> {
     list.into_iter().flat_map(lines).collect()
 }
 
-fn permissions((read, write): (Vec<String>, Vec<String>)) -> Vec<String> {
+fn permissions(RolePrefixes { read, write, .. }: RolePrefixes) -> Vec<String> {
     let read = read.into_iter().map(|prefix| format!("read {prefix}"));
     read.chain(write.into_iter().map(|prefix| format!("write {prefix}"))).collect()
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use etcd_client::admin::Permission;
 use fastrand::Rng;
 
 use crate::admin::{Admin, OWN_ID, OWN_PEER_URL};
@@ -25,7 +26,8 @@ const URLS: [&str; 9] = [
     "http://[::1]",
     ":",
 ];
-const IDS: [&str; 6] = ["1234abcd", "not-a-number", "", "..", "a/b", "x y"];
+/// No member has any of them.
+const IDS: [&str; 3] = ["1234abcd", "1", "ffffffffffffffff"];
 
 /// Every bcrypt of a password takes 50 ms or more, on both sides.
 const CALLS: usize = 150;
@@ -45,7 +47,7 @@ impl Generator {
             2 => Admin::MembersAdd { peer_urls: vec![self.pick(&URLS)] },
             3 => Admin::MembersRemove { id: self.pick(&IDS) },
             4 => {
-                Admin::MembersUpdate { id: self.pick(&[OWN_ID, OWN_ID, "1234abcd", "x"]), peer_urls: self.list(&URLS) }
+                Admin::MembersUpdate { id: self.pick(&[OWN_ID, OWN_ID, "1234abcd", "1"]), peer_urls: self.list(&URLS) }
             }
             5 => Admin::AuthEnable,
             6 => Admin::AuthDisable,
@@ -61,8 +63,8 @@ impl Generator {
             15 => Admin::RoleRemove { role },
             16 => Admin::RoleGet { role },
             17 => Admin::RoleList,
-            18 => Admin::RoleGrant { role, prefixes: self.list(&PREFIXES), permission: self.random.i32(0..3) },
-            _ => Admin::RoleRevoke { role, prefixes: self.list(&PREFIXES), permission: self.random.i32(0..3) },
+            18 => Admin::RoleGrant { role, prefixes: self.list(&PREFIXES), permission: self.permission() },
+            _ => Admin::RoleRevoke { role, prefixes: self.list(&PREFIXES), permission: self.permission() },
         }
     }
 
@@ -77,6 +79,10 @@ impl Generator {
 
     fn pick(&mut self, from: &[&str]) -> String {
         (*self.random.choice(from).expect("a choice")).to_owned()
+    }
+
+    fn permission(&mut self) -> Permission {
+        self.random.choice([Permission::Read, Permission::Write, Permission::ReadWrite]).expect("a choice")
     }
 
     fn list(&mut self, from: &[&str]) -> Vec<String> {

@@ -1,7 +1,9 @@
 //! What a call came to, as both clients tell it.
 
-use etcd_test_harness as ours;
-use etcd_test_harness::capi::status::*;
+use std::time::SystemTime;
+
+use etcd_client::{Error, ErrorKind, keys};
+use etcd_test_clients::text;
 use serde::Deserialize;
 
 #[derive(Debug, Clone, PartialEq, Deserialize)]
@@ -47,7 +49,7 @@ pub(crate) struct Failure {
     /// Ours alone: Go drops it.
     #[serde(skip)]
     #[allow(dead_code, reason = "Go does not tell it; the comparison of both stores reads it")]
-    pub(crate) http_status: i32,
+    pub(crate) http_status: Option<u16>,
     /// For people: the two clients have words of their own.
     #[allow(dead_code, reason = "a failed comparison shows it")]
     pub(crate) text: String,
@@ -180,74 +182,92 @@ fn settle<'a>(mine: impl IntoIterator<Item = &'a mut Node>, others: impl IntoIte
     }
 }
 
-impl From<Result<ours::Response, ours::Failure>> for Answer {
-    fn from(result: Result<ours::Response, ours::Failure>) -> Answer {
+impl From<Result<keys::Response, Error>> for Answer {
+    fn from(result: Result<keys::Response, Error>) -> Answer {
         match result {
             Ok(response) => Answer::Response(response.into()),
-            Err(failure) => Answer::Failure(failure.into()),
+            Err(error) => Answer::Failure(error.into()),
         }
     }
 }
 
-impl From<Result<Vec<String>, ours::Failure>> for Answer {
-    fn from(result: Result<Vec<String>, ours::Failure>) -> Answer {
-        result.map_or_else(|failure| Answer::Failure(failure.into()), Answer::Texts)
+impl From<Result<Vec<String>, Error>> for Answer {
+    fn from(result: Result<Vec<String>, Error>) -> Answer {
+        result.map_or_else(|error| Answer::Failure(error.into()), Answer::Texts)
     }
 }
 
-impl From<ours::Response> for Response {
-    fn from(response: ours::Response) -> Response {
+impl From<keys::Response> for Response {
+    fn from(response: keys::Response) -> Response {
         Response {
-            action: response.action,
-            index: response.index,
-            cluster_id: response.cluster_id,
-            node: response.node.map(Node::from),
-            prev_node: response.prev_node.map(Node::from),
+            action: response.action_name().to_owned(),
+            index: response.index(),
+            cluster_id: response.cluster_id().unwrap_or_default().to_owned(),
+            node: response.node().map(Node::from),
+            prev_node: response.prev_node().map(Node::from),
         }
     }
 }
 
-impl From<ours::Node> for Node {
-    fn from(node: ours::Node) -> Node {
+impl From<keys::Node<'_>> for Node {
+    fn from(node: keys::Node<'_>) -> Node {
         Node {
-            key: node.key,
-            value: node.value,
-            is_dir: node.is_dir,
-            created_index: node.created_index,
-            modified_index: node.modified_index,
-            ttl: node.ttl,
-            expiration: node.expiration.map(|(seconds, _)| seconds),
-            nodes: node.children.into_iter().map(Node::from).collect(),
+            key: text(node.key()),
+            value: text(node.value()),
+            is_dir: node.is_dir(),
+            created_index: node.created_index(),
+            modified_index: node.modified_index(),
+            ttl: node.ttl_seconds().unwrap_or(0),
+            expiration: node.expiration().map(unix_seconds),
+            nodes: node.children().map(Node::from).collect(),
         }
     }
 }
 
-impl From<ours::Failure> for Failure {
-    fn from(failure: ours::Failure) -> Failure {
-        let class = class_of(failure.status, &failure.message);
+fn unix_seconds(time: SystemTime) -> i64 {
+    time.duration_since(SystemTime::UNIX_EPOCH).expect("a time after 1970").as_secs().cast_signed()
+}
+
+impl From<Error> for Failure {
+    fn from(error: Error) -> Failure {
+        let class = class_of(&error);
         // Where Go drops the words of a server, there is nothing to compare ours with.
-        let said = |text: Option<String>, by: &[Class]| text.filter(|_| by.contains(&class)).unwrap_or_default();
-        let message = said(failure.api_message, &[Class::Api, Class::Auth, Class::Members]);
-        let cause = said(failure.api_cause, &[Class::Api]);
-        let (code, index) = if class == Class::Api { (failure.api_code, failure.api_index) } else { (0, 0) };
-        Failure { class, code, message, cause, index, http_status: failure.http_status, text: failure.message }
+        let said =
+            |text: Option<&str>, by: &[Class]| text.filter(|_| by.contains(&class)).unwrap_or_default().to_owned();
+        Failure {
+            class,
+            code: error.api_code().filter(|_| class == Class::Api).map_or(0, i32::from),
+            message: said(error.api_message(), &[Class::Api, Class::Auth, Class::Members]),
+            cause: said(error.api_cause(), &[Class::Api]),
+            index: error.api_index().filter(|_| class == Class::Api).unwrap_or(0),
+            http_status: error.http_status(),
+            text: error.to_string(),
+        }
     }
 }
 
-fn class_of(status: i32, message: &str) -> Class {
-    match status {
-        ETCD_ERR_INVALID_ARGUMENT => Class::Refused,
-        ETCD_ERR_UNSUPPORTED => Class::Unsupported,
-        ETCD_ERR_CANCELED => Class::Canceled,
-        ETCD_ERR_DEADLINE_EXCEEDED => Class::Deadline,
-        ETCD_ERR_CLUSTER => Class::Cluster,
-        ETCD_ERR_CONNECT..=ETCD_ERR_BAD_REDIRECT => Class::Endpoint,
-        ETCD_ERR_API_NOT_SERVED => Class::NotServed,
-        ETCD_ERR_API => Class::Api,
-        ETCD_ERR_AUTH => Class::Auth,
-        ETCD_ERR_MEMBERS => Class::Members,
-        ETCD_ERR_INVALID_RESPONSE => Class::InvalidResponse,
-        ETCD_ERR_EMPTY_BODY => Class::EmptyBody,
-        _ => panic!("no call here may end with the status {status}: {message}"),
+fn class_of(error: &Error) -> Class {
+    match error.kind() {
+        ErrorKind::InvalidArgument => Class::Refused,
+        ErrorKind::Unsupported => Class::Unsupported,
+        ErrorKind::Canceled => Class::Canceled,
+        ErrorKind::DeadlineExceeded => Class::Deadline,
+        ErrorKind::Cluster => Class::Cluster,
+        ErrorKind::Connect
+        | ErrorKind::Dns
+        | ErrorKind::Tls
+        | ErrorKind::Io
+        | ErrorKind::Timeout
+        | ErrorKind::HttpStatus
+        | ErrorKind::NoLeader
+        | ErrorKind::TooManyRedirects
+        | ErrorKind::BadRedirect => Class::Endpoint,
+        ErrorKind::ApiNotServed => Class::NotServed,
+        ErrorKind::Api => Class::Api,
+        ErrorKind::Auth => Class::Auth,
+        ErrorKind::Members => Class::Members,
+        ErrorKind::InvalidResponse => Class::InvalidResponse,
+        ErrorKind::EmptyBody => Class::EmptyBody,
+        _ => panic!("no call here may end with {error:?}"),
     }
 }

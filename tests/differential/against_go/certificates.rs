@@ -1,7 +1,7 @@
 //! The same certificates for this library and for Go's crypto/tls. `tests/lib/go/v3/certificates` generates and serves them.
 
-use etcd_test_harness::Config;
-use etcd_test_harness::capi::status::ETCD_ERR_TLS;
+use etcd_client::{Client, ErrorKind};
+use etcd_test_clients::{config_over_v2, kinds};
 use serde::Deserialize;
 
 use self::Expected::{Accepted, OnlyGoAccepts, OnlyWeAccept, Refused};
@@ -137,17 +137,18 @@ fn certificates_are_judged_as_by_go_and_a_refusal_has_its_cause() {
     assert!(served.iter().map(|set| set.name.as_str()).eq(SETS.iter().map(|(name, _)| *name)), "the lists differ");
     let mut wrong = Vec::new();
     for (set, (name, expected)) in served.iter().zip(SETS) {
-        let config = Config::over_v2(&[]).endpoints(std::slice::from_ref(&set.endpoint)).server_name(&set.host);
-        let ours = config.ca_pem(&set.trusted).build().get("/a").map(drop);
+        let config = config_over_v2(&[]).endpoints([&set.endpoint]).set("server_name", &set.host);
+        let client = Client::new(config.set("ca_pem", &set.trusted)).expect("a client");
+        let ours = client.keys().get("/a").wait().map(drop);
         let is_right = match (*expected, set.refusal.is_empty(), &ours) {
             (Accepted, true, Ok(())) | (OnlyWeAccept, false, Ok(())) => true,
-            (Refused(cause), false, Err(failure)) | (OnlyGoAccepts(cause), true, Err(failure)) => {
-                failure.statuses() == [ETCD_ERR_TLS] && failure.message.contains(cause)
+            (Refused(cause), false, Err(error)) | (OnlyGoAccepts(cause), true, Err(error)) => {
+                kinds(error) == [ErrorKind::Tls] && error.to_string().contains(cause)
             }
             _ => false,
         };
         if !is_right {
-            let ours = ours.map_err(|failure| failure.message);
+            let ours = ours.map_err(|error| error.to_string());
             wrong.push(format!("{name}: expected {expected:?}\n  Go: '{}'\n  we: {ours:?}", set.refusal));
         }
     }

@@ -11,7 +11,7 @@ use crate::operation::{Operation, PrevExist, SetOptions};
 pub(crate) const FAVOURITES: [&str; 10] =
     ["/a", "/b", "/dir", "/dir/a", "/dir/b", "/dir/sub/c", "/dir/_h", "/_hidden", "/_hidden/x", "/queue"];
 
-/// What the other keys are made of. No NUL, which no C string holds.
+/// What the other keys are made of.
 const SEGMENTS: [&str; 28] = [
     "a",
     "b",
@@ -37,7 +37,7 @@ const SEGMENTS: [&str; 28] = [
     "[]",
     "...",
     "~!$,:@()|<>^`{}",
-    "\u{1}\t\u{7f}",
+    "\0\u{1}\t\u{7f}",
     "line\r\nbreak",
     "e\u{301}",
     "\u{2028}",
@@ -61,7 +61,7 @@ const VALUES: [&str; 14] = [
 ];
 
 /// Times to live that are far from each other, and none that ends during a test.
-const TTLS_MS: [i64; 5] = [1_000_000, 2_000_500, 4_000_000, 8_000_001, 100_000_000_000];
+const TTLS_MS: [u64; 5] = [1_000_000, 2_000_500, 4_000_000, 8_000_001, 100_000_000_000];
 
 /// A source of operations that knows what the last answers said, so that comparisons can be right as well as wrong.
 pub(crate) struct Generator {
@@ -214,7 +214,7 @@ impl Generator {
         *self.random.choice(&[right, right, right + 1, u64::MAX, 1]).expect("a choice")
     }
 
-    fn ttl(&mut self, one_in: u8) -> Option<i64> {
+    fn ttl(&mut self, one_in: u8) -> Option<u64> {
         self.one_in(one_in).then(|| *self.random.choice(&TTLS_MS).expect("a choice"))
     }
 

@@ -1,7 +1,7 @@
 //! The real Go client beside ours: the same calls, to two servers of the same history, compared in what they answer,
 //! in how they fail, and in what reached the wire. Every deliberate difference is in [`differences`], and nowhere else.
 //!
-//! [`kv`] does the same for `etcd_kv_*` and Go's `clientv3`, with its own list of differences.
+//! [`kv`] does the same for `Client::kv` and Go's `clientv3`, with its own list of differences.
 //!
 //! It needs Go. Where Go is missing, each test says so on the terminal and passes; `make differential` runs it long.
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing)]

@@ -1,7 +1,8 @@
 //! A call that both clients can make.
 
-use etcd_test_harness::capi::keys::options::{ETCD_PREV_EXIST, ETCD_PREV_IGNORE, ETCD_PREV_NO_EXIST};
-use etcd_test_harness::{Client, Delete, Get, Set, Watch};
+use etcd_client::Client;
+use etcd_client::keys::{self, CreateInOrderOptions, DeleteOptions, GetOptions, WatchOptions};
+use etcd_test_clients::ms;
 use serde::Serialize;
 
 use crate::admin::Admin;
@@ -25,7 +26,7 @@ pub(crate) enum Operation {
     #[serde(rename = "keys.update")]
     Update { key: String, value: String },
     #[serde(rename = "keys.create_in_order")]
-    CreateInOrder { key: String, value: String, ttl_ms: Option<i64> },
+    CreateInOrder { key: String, value: String, ttl_ms: Option<u64> },
     #[serde(rename = "keys.delete")]
     Delete { key: String, prev_value: Option<String>, prev_index: u64, recursive: bool, dir: bool },
     /// All events up to the one of the index `until`.
@@ -50,7 +51,7 @@ pub(crate) struct SetOptions {
     pub(crate) prev_value: Option<String>,
     pub(crate) prev_index: u64,
     pub(crate) prev_exist: PrevExist,
-    pub(crate) ttl_ms: Option<i64>,
+    pub(crate) ttl_ms: Option<u64>,
     pub(crate) refresh: bool,
     pub(crate) dir: bool,
     pub(crate) no_value_on_success: bool,
@@ -90,7 +91,7 @@ impl Operation {
         }
     }
 
-    pub(crate) fn ttl_ms(&self) -> Option<i64> {
+    pub(crate) fn ttl_ms(&self) -> Option<u64> {
         match self {
             Operation::Set { options, .. } => options.ttl_ms,
             Operation::CreateInOrder { ttl_ms, .. } => *ttl_ms,
@@ -98,40 +99,52 @@ impl Operation {
         }
     }
 
-    /// Makes the call over the C ABI.
+    /// Makes the call with our client.
     pub(crate) fn run(&self, client: &Client) -> Answer {
+        let keys = client.keys();
         match self {
             Operation::Get { key, recursive, sort, quorum } => {
-                let options = Get { recursive: *recursive, sort: *sort, quorum: *quorum, no_ttls: false };
-                client.get_with(None, key, &options).into()
+                let mut options = GetOptions::new().recursive(*recursive).sort(*sort);
+                // Go's false is its default, so it stands for ours.
+                if *quorum {
+                    options = options.quorum(true);
+                }
+                keys.get_with(key, &options).wait().into()
             }
-            Operation::Set { key, value, options } => client.set_with(None, key, value, &options.ours()).into(),
-            Operation::Create { key, value } => client.create(key, value).into(),
-            Operation::Update { key, value } => client.update(key, value).into(),
-            Operation::CreateInOrder { key, value, ttl_ms } => client.create_in_order(key, value, *ttl_ms).into(),
+            Operation::Set { key, value, options } => keys.set_with(key, value, &options.ours()).wait().into(),
+            Operation::Create { key, value } => keys.create(key, value).wait().into(),
+            Operation::Update { key, value } => keys.update(key, value).wait().into(),
+            Operation::CreateInOrder { key, value, ttl_ms } => {
+                let mut options = CreateInOrderOptions::new();
+                if let Some(ttl_ms) = *ttl_ms {
+                    options = options.ttl(ms(ttl_ms));
+                }
+                keys.create_in_order_with(key, value, &options).wait().into()
+            }
             Operation::Delete { key, prev_value, prev_index, recursive, dir } => {
-                let prev_value = prev_value.as_deref();
-                let options = Delete { prev_value, prev_index: *prev_index, recursive: *recursive, dir: *dir };
-                client.delete_with(None, key, &options).into()
+                let mut options = DeleteOptions::new().prev_index(*prev_index).recursive(*recursive).dir(*dir);
+                if let Some(prev_value) = prev_value {
+                    options = options.prev_value(prev_value);
+                }
+                keys.delete_with(key, &options).wait().into()
             }
             Operation::Watch { key, recursive, after_index, until, stream } => {
-                let (recursive, after_index) = (*recursive, *after_index);
-                let options = Watch { after_index, recursive, stream: *stream, ..Watch::default() };
+                let options = WatchOptions::new().after_index(*after_index).recursive(*recursive).stream(*stream);
                 watch(client, key, &options, *until)
             }
             Operation::Admin(admin) => admin.run(client),
-            Operation::Version => client.version().map(|(server, cluster)| vec![server, cluster]).into(),
+            Operation::Version => client.version().wait().map(|version| vec![version.server, version.cluster]).into(),
         }
     }
 }
 
-fn watch(client: &Client, key: &str, options: &Watch, until: u64) -> Answer {
-    let watcher = client.watch(key, options).expect("a watcher");
+fn watch(client: &Client, key: &str, options: &WatchOptions, until: u64) -> Answer {
+    let mut watcher = client.keys().watch_with(key, options).expect("a watcher");
     let mut events = Vec::new();
     loop {
-        match watcher.next_within(20_000) {
+        match watcher.next().timeout(ms(20_000)).wait() {
             Ok(event) => events.push(Response::from(event)),
-            Err(failure) => return Answer::Failure(failure.into()),
+            Err(error) => return Answer::Failure(error.into()),
         }
         let index = |event: &Response| event.node.as_ref().map_or(0, |node| node.modified_index);
         if events.last().is_some_and(|event| index(event) >= until) {
@@ -141,20 +154,24 @@ fn watch(client: &Client, key: &str, options: &Watch, until: u64) -> Answer {
 }
 
 impl SetOptions {
-    fn ours(&self) -> Set<'_> {
-        Set {
-            prev_value: self.prev_value.as_deref(),
-            prev_index: self.prev_index,
-            prev_exist: match self.prev_exist {
-                PrevExist::Ignore => ETCD_PREV_IGNORE,
-                PrevExist::Exist => ETCD_PREV_EXIST,
-                PrevExist::NoExist => ETCD_PREV_NO_EXIST,
-            },
-            ttl_ms: self.ttl_ms,
-            refresh: self.refresh,
-            dir: self.dir,
-            no_value_on_success: self.no_value_on_success,
-            resend: None,
+    fn ours(&self) -> keys::SetOptions {
+        let prev_exist = match self.prev_exist {
+            PrevExist::Ignore => keys::PrevExist::Ignore,
+            PrevExist::Exist => keys::PrevExist::Exist,
+            PrevExist::NoExist => keys::PrevExist::NoExist,
+        };
+        let mut options = keys::SetOptions::new()
+            .prev_index(self.prev_index)
+            .prev_exist(prev_exist)
+            .refresh(self.refresh)
+            .dir(self.dir)
+            .no_value_on_success(self.no_value_on_success);
+        if let Some(prev_value) = &self.prev_value {
+            options = options.prev_value(prev_value);
         }
+        if let Some(ttl_ms) = self.ttl_ms {
+            options = options.ttl(ms(ttl_ms));
+        }
+        options
     }
 }

@@ -1,6 +1,7 @@
 //! The two clients with a server each, both of one history.
 
-use etcd_test_harness::{Client, Config};
+use etcd_client::Client;
+use etcd_test_clients::{PATIENT, client_over_v2, config_over_v2};
 use etcd_test_support::{EtcdServer, Oracle, Relay};
 use serde_json::Value;
 
@@ -87,7 +88,7 @@ impl Pair {
         let go = GoClient::start()?;
         let (ours, gos) = (Side::start(flags), Side::start(flags));
         // A value of 10 MiB takes seconds on a busy machine.
-        let client = Config::over_v2(&[ours.proxy.endpoint()]).patient().build();
+        let client = Client::new(config_over_v2(&[ours.proxy.endpoint()]).request_timeout(PATIENT)).expect("a client");
         let pair = Pair { ours, gos, client, go, counts: Counts::default() };
         pair.assert_same_stores("at the start");
         Some(pair)
@@ -113,7 +114,7 @@ impl Pair {
     /// asks for what comes after the last event may reach the wire or not.
     pub(crate) fn compare_watches(&mut self, watch: &Operation) -> Answer {
         let proxy = Relay::to(self.ours.etcd.endpoint());
-        let ours = watch.run(&Client::over_v2(&proxy.endpoint()));
+        let ours = watch.run(&client_over_v2(&proxy.endpoint()));
         let go = self.go.ask(&[self.gos.proxy.endpoint()], watch);
         let expected = self.counts.our_wires(watch, self.gos.wires());
         // How often a stream is opened is a matter of time: only one request per event can be compared.

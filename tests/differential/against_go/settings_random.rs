@@ -1,6 +1,7 @@
 //! What random endpoints, prefixes and credentials make of a request.
 
-use etcd_test_harness::Config;
+use etcd_client::Client;
+use etcd_test_clients::config_over_v2;
 use etcd_test_support::{Reply, ScriptedServer};
 use fastrand::Rng;
 
@@ -42,14 +43,14 @@ fn random_settings_make_the_same_requests() {
         let prefix = (operation.key() != "").then_some(pick(&PREFIXES));
         let settings = Settings { prefix, username: pick(&NAMES), login: pick(&PASSWORDS) };
         let shown = format!("seed {seed}, endpoint {path}, {settings:?}, {operation:?}");
-        let mut config = Config::over_v2(&[our_server.endpoint() + &path]);
+        let mut config = config_over_v2(&[our_server.endpoint() + &path]);
         if !settings.username.is_empty() {
             config = config.credentials(&settings.username, &settings.login);
         }
         if let Some(prefix) = &settings.prefix {
-            config = config.keys_prefix(prefix);
+            config = config.set("keys_prefix", prefix);
         }
-        operation.run(&config.build());
+        operation.run(&Client::new(config).expect("a client"));
         go.ask_with(&[go_server.endpoint() + &path], &settings, &operation);
         let mut new = |number: usize, server: &ScriptedServer| -> Vec<Wire> {
             let requests = server.requests();

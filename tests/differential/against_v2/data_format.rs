@@ -1,7 +1,8 @@
 //! What release 0.1.0 has stored in etcd v3, put there as plain keys, values and leases: later releases find it whole.
 
-use etcd_test_harness::capi::keys::options::ETCD_PREV_EXIST;
-use etcd_test_harness::{Client, Delete, Get, Set, Watch};
+use etcd_client::keys::{DeleteOptions, GetOptions, PrevExist, SetOptions, WatchOptions};
+use etcd_client::{Client, Protocol};
+use etcd_test_clients::{KeysText, ValueText, config, ms, text};
 use etcd_test_support::EtcdServer;
 
 use crate::inexact::{node, start, with_ttl};
@@ -47,52 +48,56 @@ fn stored() -> (EtcdServer, Client) {
 #[test]
 fn it_is_read_and_listed() {
     let (server, client) = stored();
-    let recursive = Get { recursive: true, ..Get::default() };
-    let all = node(client.get_with(None, "/app", &recursive).expect("a listing"));
+    let recursive = GetOptions::new().recursive(true);
+    let all = client.keys().get_with("/app", &recursive).wait().expect("a listing");
+    let all = node(&all);
     let files =
         ["/app/config", "/app/deep", "/app/deep/er", "/app/deep/er/file", "/app/empty", "/app/host", "/app/worker"];
-    assert_eq!(all.keys(), [&["/app"][..], &files].concat());
-    assert_eq!(client.get("/app/config").expect("a file").value(), "a=b\nc=\u{e9}");
-    assert_eq!(client.get("/app/_hidden").expect("by its name").value(), "hush");
-    assert!(node(client.get("/app/empty").expect("a directory")).is_dir);
+    assert_eq!(all.keys_text(), [&["/app"][..], &files].concat());
+    assert_eq!(client.keys().get("/app/config").wait().expect("a file").value_text(), "a=b\nc=\u{e9}");
+    assert_eq!(client.keys().get("/app/_hidden").wait().expect("by its name").value_text(), "hush");
+    assert!(node(&client.keys().get("/app/empty").wait().expect("a directory")).is_dir());
     for key in ["/app/host", "/app/worker"] {
-        let ttl = node(client.get(key).expect("a file with a TTL")).ttl;
+        let ttl = node(&client.keys().get(key).wait().expect("a file with a TTL")).ttl_seconds().expect("a TTL");
         assert!((1..=i64::from(SECONDS)).contains(&ttl), "{key}: {ttl}");
     }
-    let queue = node(client.get("/queue").expect("a queue"));
-    assert_eq!(queue.keys(), ["/queue", "/queue/00000000000000000007", "/queue/00000000000000000009"]);
-    let team = etcd_test_harness::Config::new(&[server.endpoint()]).protocol(3).v3_root("/team/app").build();
-    assert_eq!(team.get("/dir/file").expect("below its root").value(), "below a root");
+    let queue = client.keys().get("/queue").wait().expect("a queue");
+    let queue = node(&queue);
+    assert_eq!(queue.keys_text(), ["/queue", "/queue/00000000000000000007", "/queue/00000000000000000009"]);
+    let team = below_root(&server);
+    assert_eq!(team.keys().get("/dir/file").wait().expect("below its root").value_text(), "below a root");
 }
 
 #[test]
 fn it_is_changed_and_a_watch_tells_it_as_before() {
     let (server, client) = stored();
-    let index = client.get("/").expect("the root").index;
-    let watcher =
-        client.watch("/", &Watch { recursive: true, after_index: index, ..Watch::default() }).expect("a watcher");
-    let told = || {
-        let event = watcher.next_within(30_000).expect("an event");
-        (event.action.clone(), node(event).key)
+    let index = client.keys().get("/").wait().expect("the root").index();
+    let mut watcher =
+        client.keys().watch_with("/", &WatchOptions::new().recursive(true).after_index(index)).expect("a watcher");
+    let mut told = || {
+        let event = watcher.next().timeout(ms(30_000)).wait().expect("an event");
+        (event.action_name().to_owned(), text(node(&event).key()))
     };
-    let expect = |action: &str, key: &str| assert_eq!(told(), (action.to_owned(), key.to_owned()));
+    let mut expect = |action: &str, key: &str| assert_eq!(told(), (action.to_owned(), key.to_owned()));
 
-    client.set("/app/config", "new").expect("set");
+    client.keys().set("/app/config", "new").wait().expect("set");
     expect("set", "/app/config");
     // No event, for both kinds of leases, and with another TTL too.
     for (key, seconds) in [("/app/host", SECONDS), ("/app/worker", SECONDS), ("/app/worker", 2 * SECONDS)] {
-        let refresh = Set { refresh: true, prev_exist: ETCD_PREV_EXIST, ..with_ttl(i64::from(seconds) * 1000) };
-        let refreshed = node(client.set_with(None, key, "", &refresh).expect("refreshed"));
-        assert_eq!((refreshed.value.as_str(), refreshed.ttl), ("10.0.0.7", i64::from(seconds)));
+        let refresh = with_ttl(u64::from(seconds) * 1000).refresh(true).prev_exist(PrevExist::Exist);
+        let refreshed = client.keys().set_with(key, "", &refresh).wait().expect("refreshed");
+        let refreshed = node(&refreshed);
+        assert_eq!((text(refreshed.value()), refreshed.ttl_seconds()), ("10.0.0.7".into(), Some(i64::from(seconds))));
     }
-    client.delete("/app/host").expect("deleted");
+    client.keys().delete("/app/host").wait().expect("deleted");
     expect("delete", "/app/host");
-    let created = node(client.create_in_order("/queue", "third", None).expect("created")).key;
+    let created = client.keys().create_in_order("/queue", "third").wait().expect("created");
+    let created = text(node(&created).key());
     assert!(*created > *"/queue/00000000000000000009" && created.len() == "/queue/".len() + 20, "{created}");
     expect("create", &created);
-    client.delete_with(None, "/app/empty", &Delete { dir: true, ..Delete::default() }).expect("an empty directory");
+    client.keys().delete_with("/app/empty", &DeleteOptions::new().dir(true)).wait().expect("an empty directory");
     expect("delete", "/app/empty");
-    client.delete_with(None, "/app", &Delete { recursive: true, ..Delete::default() }).expect("with all that is in it");
+    client.keys().delete_with("/app", &DeleteOptions::new().recursive(true)).wait().expect("with all that is in it");
     expect("delete", "/app");
     let left: Vec<String> = native::pairs(&server.endpoint()).into_iter().map(|pair| pair.key).collect();
     assert!(left.iter().all(|key| key.starts_with("/queue/") || key.starts_with("/team/")), "{left:?}");
@@ -102,15 +107,16 @@ fn it_is_changed_and_a_watch_tells_it_as_before() {
 #[test]
 fn it_is_written_in_the_same_way() {
     let (server, client) = start();
-    client.set("/app/deep/file", "x").expect("set");
-    client.set_with(None, "/app/empty", "", &Set { dir: true, ..Set::default() }).expect("a directory");
-    client.set_with(None, "/app/host", "x", &with_ttl(i64::from(SECONDS) * 1000)).expect("with a TTL");
-    let entry = node(client.create_in_order("/queue", "x", None).expect("created"));
-    assert_eq!(entry.key, format!("/queue/{:020}", entry.created_index));
+    client.keys().set("/app/deep/file", "x").wait().expect("set");
+    client.keys().set_with("/app/empty", "", &SetOptions::new().dir(true)).wait().expect("a directory");
+    client.keys().set_with("/app/host", "x", &with_ttl(u64::from(SECONDS) * 1000)).wait().expect("with a TTL");
+    let entry = client.keys().create_in_order("/queue", "x").wait().expect("created");
+    let entry = node(&entry);
+    assert_eq!(text(entry.key()), format!("/queue/{:020}", entry.created_index()));
     let pairs = native::pairs(&server.endpoint());
     let keys: Vec<&str> = pairs.iter().map(|pair| pair.key.as_str()).collect();
     let app = ["/app/", "/app/deep/", "/app/deep/file", "/app/empty/", "/app/host"];
-    assert_eq!(keys, [&app[..], &["/queue/", &entry.key]].concat());
+    assert_eq!(keys, [&app[..], &["/queue/", &text(entry.key())]].concat());
     let leases: Vec<i64> = pairs.iter().map(|pair| pair.lease >> 40).filter(|lease| *lease != 0).collect();
     assert_eq!(leases, [LEASE >> 40]);
 }
@@ -119,7 +125,7 @@ const EXPIRING_KEYS: [&str; 4] =
     ["/team/app/one/", "/team/app/one/deep/", "/team/app/one/deep/file", "/team/app/one/file"];
 
 fn below_root(server: &EtcdServer) -> Client {
-    etcd_test_harness::Config::new(&[server.endpoint()]).protocol(3).v3_root("/team/app").build()
+    Client::new(config(&[server.endpoint()]).protocol(Protocol::V3).set("v3_root", "/team/app")).expect("a client")
 }
 
 #[test]
@@ -130,11 +136,13 @@ fn a_directory_with_a_ttl_is_read_and_keeps_its_lease() {
         native::put_with_lease(&server.endpoint(), key, b"", LEASE_OF_A_DIRECTORY);
     }
     let team = below_root(&server);
-    let directory = node(team.get("/one").expect("a listing"));
-    assert!(directory.ttl > 0 && directory.children.iter().map(|child| child.ttl).eq([0, 0]), "{directory:?}");
-    team.set("/one/deep/new", "x").expect("a set");
-    let refresh = Set { refresh: true, prev_exist: ETCD_PREV_EXIST, ..with_ttl(i64::from(SECONDS) * 1000) };
-    team.set_with(None, "/one", "", &refresh).expect("a refresh");
+    let directory = team.keys().get("/one").wait().expect("a listing");
+    let directory = node(&directory);
+    assert!(matches!(directory.ttl_seconds(), Some(1..)), "{:?}", directory.ttl_seconds());
+    assert_eq!(directory.children().map(|child| child.ttl_seconds()).collect::<Vec<_>>(), [None, None]);
+    team.keys().set("/one/deep/new", "x").wait().expect("a set");
+    let refresh = with_ttl(u64::from(SECONDS) * 1000).refresh(true).prev_exist(PrevExist::Exist);
+    team.keys().set_with("/one", "", &refresh).wait().expect("a refresh");
     assert!(native::pairs(&server.endpoint()).iter().map(|pair| pair.lease).eq([LEASE_OF_A_DIRECTORY; 5]));
 }
 
@@ -142,9 +150,9 @@ fn a_directory_with_a_ttl_is_read_and_keeps_its_lease() {
 fn a_directory_with_a_ttl_is_written_in_the_same_way() {
     let (server, _) = start();
     let team = below_root(&server);
-    team.set_with(None, "/one", "", &Set { dir: true, ..with_ttl(1_000_000) }).expect("a directory");
-    team.set("/one/file", "x").expect("a set");
-    team.set("/one/deep/file", "x").expect("a set");
+    team.keys().set_with("/one", "", &with_ttl(1_000_000).dir(true)).wait().expect("a directory");
+    team.keys().set("/one/file", "x").wait().expect("a set");
+    team.keys().set("/one/deep/file", "x").wait().expect("a set");
     let pairs = native::pairs(&server.endpoint());
     assert!(pairs.iter().map(|pair| &pair.key).eq(EXPIRING_KEYS), "{pairs:?}");
     assert!(pairs.iter().all(|pair| pair.lease == pairs[0].lease && pair.lease >> 32 == LEASE_OF_A_DIRECTORY >> 32));

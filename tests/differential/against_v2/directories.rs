@@ -12,7 +12,7 @@ pub(crate) struct Directories(BTreeMap<String, Written>);
 #[derive(Clone, Copy)]
 struct Written {
     is_dir: bool,
-    ttl_ms: Option<i64>,
+    ttl_ms: Option<u64>,
     modified_index: u64,
 }
 
@@ -69,7 +69,7 @@ pub(crate) fn is_refresh(operation: &Operation) -> bool {
     matches!(operation, Operation::Set { options, .. } if options.refresh && options.prev_exist != PrevExist::NoExist)
 }
 
-fn ttl_of(operation: &Operation) -> Option<i64> {
+fn ttl_of(operation: &Operation) -> Option<u64> {
     match operation {
         Operation::Set { options, .. } => options.ttl_ms,
         Operation::CreateInOrder { ttl_ms, .. } => *ttl_ms,

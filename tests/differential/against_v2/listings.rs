@@ -5,11 +5,13 @@ use std::time::Instant;
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
-use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
-use etcd_test_harness::{Get, Node};
+use etcd_client::Protocol;
+use etcd_client::keys::{GetOptions, Node};
+use etcd_test_clients::{KeysText, text};
 use etcd_test_support::EtcdServer;
 use serde_json::{Value, json};
 
+use crate::inexact::node;
 use crate::native;
 use crate::random::number;
 use crate::stores::client;
@@ -28,7 +30,7 @@ fn put_all(endpoint: &str, keys: &[String]) {
 #[test]
 fn a_listing_of_many_children_has_each_once_in_order_and_reads_little_of_what_is_below_them() {
     let server = EtcdServer::builder().plain().without_auth().start();
-    let client = client(&server.endpoint(), ETCD_PROTOCOL_V3);
+    let client = client(&server.endpoint(), Protocol::V3);
     let children = usize::try_from(number("ETCD_LISTED_CHILDREN", 3000)).expect("a number");
     // One in a hundred is a directory, and one in ten of these is larger than a page.
     let is_directory = |child: usize| child % 100 == 50;
@@ -45,23 +47,27 @@ fn a_listing_of_many_children_has_each_once_in_order_and_reads_little_of_what_is
         }
     }
     put_all(&server.endpoint(), &keys);
-    let list = |recursive| -> Node {
+    let list = |recursive| {
         let began = Instant::now();
-        let options = Get { recursive, ..Get::default() };
-        let node = client.get_with(None, "/dir", &options).expect("a listing").node.expect("a node");
-        let (count, took) = (node.keys().len(), began.elapsed());
+        let options = GetOptions::new().recursive(recursive);
+        let listing = client.keys().get_with("/dir", &options).wait().expect("a listing");
+        let took = began.elapsed();
+        let count = node(&listing).keys_text().len();
         let line = format!("{count} of {} keys listed in {took:?} (recursive: {recursive})\n", keys.len());
         // Past the capture of the test's output.
         let _ = std::io::stderr().write_all(line.as_bytes());
-        node
+        listing
     };
     let listed = list(false);
+    let listed = node(&listed);
     let mut expected: Vec<String> = (0..children).map(|child| format!("/dir/{child:06}")).collect();
     expected.extend((0..children).filter(|child| is_directory(*child)).map(|child| format!("/dir/{child:06}-beside")));
     expected.sort();
-    assert_eq!(listed.children.iter().map(|child| child.key.clone()).collect::<Vec<_>>(), expected);
-    assert!(listed.children.iter().all(|child| child.children.is_empty() && child.is_dir == child.value.is_empty()));
+    assert_eq!(listed.children().map(|child| text(child.key())).collect::<Vec<_>>(), expected);
+    assert!(
+        listed.children().all(|child| child.children().next().is_none() && child.is_dir() == child.value().is_empty())
+    );
     let all = list(true);
-    let files = |node: &Node| node.keys().iter().filter(|key| key.contains("/file-")).count();
-    assert_eq!((files(&listed), files(&all)), (0, keys.iter().filter(|key| key.contains("/file-")).count()));
+    let files = |node: Node<'_>| node.keys_text().iter().filter(|key| key.contains("/file-")).count();
+    assert_eq!((files(listed), files(node(&all))), (0, keys.iter().filter(|key| key.contains("/file-")).count()));
 }

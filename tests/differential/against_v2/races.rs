@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::thread;
 
-use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
-use etcd_test_harness::capi::status::ETCD_ERR_API;
-use etcd_test_harness::{Client, Delete, Failure, Response, Set};
+use etcd_client::keys::{DeleteOptions, Response, SetOptions};
+use etcd_client::{Client, Error, ErrorKind, Protocol};
+use etcd_test_clients::text;
 use etcd_test_support::EtcdServer;
 use fastrand::Rng;
 
@@ -18,15 +18,15 @@ const WRITES: usize = 250;
 #[test]
 fn however_writers_race_there_is_no_file_with_children_and_no_child_without_its_directories() {
     let server = EtcdServer::builder().plain().without_auth().start();
-    let client = client(&server.endpoint(), ETCD_PROTOCOL_V3);
+    let client = client(&server.endpoint(), Protocol::V3);
     thread::scope(|scope| {
         for thread in 0..THREADS {
             let client = &client;
             scope.spawn(move || {
                 let mut random = Rng::with_seed(thread);
                 for _ in 0..WRITES {
-                    if let Err(failure) = write(client, &mut random) {
-                        assert_eq!(failure.status, ETCD_ERR_API, "{}", failure.message);
+                    if let Err(error) = write(client, &mut random) {
+                        assert_eq!(error.kind(), ErrorKind::Api, "{error}");
                     }
                 }
             });
@@ -43,34 +43,36 @@ fn however_writers_race_there_is_no_file_with_children_and_no_child_without_its_
     }
 }
 
-fn write(client: &Client, random: &mut Rng) -> Result<Response, Failure> {
+fn write(client: &Client, random: &mut Rng) -> Result<Response, Error> {
     let names = (0..random.usize(1..5)).map(|_| *random.choice(&["a", "b", "a-b"]).expect("a name"));
     let key = format!("/{}", names.collect::<Vec<_>>().join("/"));
-    let directory = Set { dir: true, ..Set::default() };
+    let directory = SetOptions::new().dir(true);
     match random.u8(..10) {
-        0..4 => client.set(&key, "value"),
-        4 => client.create(&key, "value"),
-        5 => client.set_with(None, &key, "", &directory),
-        6 => client.delete_with(None, &key, &Delete { recursive: true, ..Delete::default() }),
-        7 => client.delete_with(None, &key, &Delete { dir: true, ..Delete::default() }),
-        8 => client.create_in_order(&key, "value", None),
-        _ => client.delete(&key),
+        0..4 => client.keys().set(&key, "value").wait(),
+        4 => client.keys().create(&key, "value").wait(),
+        5 => client.keys().set_with(&key, "", &directory).wait(),
+        6 => client.keys().delete_with(&key, &DeleteOptions::new().recursive(true)).wait(),
+        7 => client.keys().delete_with(&key, &DeleteOptions::new().dir(true)).wait(),
+        8 => client.keys().create_in_order(&key, "value").wait(),
+        _ => client.keys().delete(&key).wait(),
     }
 }
 
 #[test]
 fn names_of_creates_in_order_are_unique_and_rise_as_they_are_created_also_where_others_are_deleted() {
     let server = EtcdServer::builder().plain().without_auth().start();
-    let client = client(&server.endpoint(), ETCD_PROTOCOL_V3);
+    let client = client(&server.endpoint(), Protocol::V3);
     let create = |thread: u64| {
         let mut random = Rng::with_seed(thread);
         let mut created = Vec::new();
         for _ in 0..60 {
-            let node = client.create_in_order("/queue", "entry", None).expect("created").node.expect("a node");
+            let response = client.keys().create_in_order("/queue", "entry").wait().expect("created");
+            let node = response.node().expect("a node");
+            let key = text(node.key());
             if random.bool() {
-                client.delete(&node.key).expect("deleted");
+                client.keys().delete(&key).wait().expect("deleted");
             }
-            created.push((node.created_index, node.key));
+            created.push((node.created_index(), key));
         }
         created
     };

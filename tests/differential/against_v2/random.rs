@@ -52,7 +52,7 @@ impl Drop for Told {
 /// The generator hardly ever meets a directory with an update.
 pub(crate) fn next_operation(generator: &mut Generator, count: usize) -> Operation {
     const DIRECTORIES: [&str; 5] = ["/dir", "/queue", "/dir/sub", "/dir", "/_hidden"];
-    const TTLS_MS: [Option<i64>; 7] =
+    const TTLS_MS: [Option<u64>; 7] =
         [Some(4_000_000), Some(4_000_000), Some(100_000_000_000), None, Some(8_000_001), Some(8_000_001), None];
     if !count.is_multiple_of(6) {
         return as_v3_can(generator.operation());

@@ -1,7 +1,7 @@
 //! Both stores of one etcd, and the same calls to both.
 
-use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
-use etcd_test_harness::{Client, Config};
+use etcd_client::{Client, Protocol};
+use etcd_test_clients::{PATIENT, config};
 use etcd_test_support::EtcdServer;
 
 use crate::answer::{Answer, Class, Node, Response};
@@ -28,16 +28,16 @@ pub(crate) struct Counts {
     pub(crate) moves: usize,
 }
 
-pub(crate) fn client(endpoint: &str, protocol: i32) -> Client {
+pub(crate) fn client(endpoint: &str, protocol: Protocol) -> Client {
     // A busy machine is late, and these tests are not about time.
-    Config::new(&[endpoint.to_owned()]).protocol(protocol).request_timeout_ms(60_000).build()
+    Client::new(config(&[endpoint.to_owned()]).protocol(protocol).request_timeout(PATIENT)).expect("a client")
 }
 
 impl Stores {
     pub(crate) fn start() -> Stores {
         let server = EtcdServer::builder().plain().without_auth().start();
-        let (v2, v3) = (client(&server.endpoint(), ETCD_PROTOCOL_V2), client(&server.endpoint(), ETCD_PROTOCOL_V3));
-        let index = |client: &Client| client.get("/").expect("the root").index;
+        let (v2, v3) = (client(&server.endpoint(), Protocol::V2), client(&server.endpoint(), Protocol::V3));
+        let index = |client: &Client| client.keys().get("/").wait().expect("the root").index();
         let translation = Translation::beginning(index(&v2), index(&v3));
         Stores {
             v2,
@@ -97,7 +97,7 @@ impl Stores {
 
     /// What v2 has at the key.
     pub(crate) fn file(&self, key: &str) -> Option<Node> {
-        let found = Answer::from(self.v2.get(key));
+        let found = Answer::from(self.v2.keys().get(key).wait());
         found.response().and_then(|response| response.node.clone())
     }
 }

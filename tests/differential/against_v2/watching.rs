@@ -1,8 +1,10 @@
 //! Watches of both stores while random calls change them: the same changes, in the same order.
 
 use std::thread;
+use std::time::Duration;
 
-use etcd_test_harness::{Client, Watch, Watcher};
+use etcd_client::Client;
+use etcd_client::keys::{WatchOptions, Watcher};
 
 use crate::answer::{Answer, Node, Response};
 use crate::generator::Generator;
@@ -15,7 +17,7 @@ const OPERATIONS: usize = 700;
 const SEEDS: u64 = 2;
 
 /// Some hear of nothing before the end.
-const PATIENCE_MS: i64 = 300_000;
+const PATIENCE: Duration = Duration::from_secs(300);
 
 /// What is watched, and whether with all below it.
 const WATCHED: [(&str, bool); 8] = [
@@ -38,10 +40,10 @@ fn watches_of_v3_are_told_what_those_of_v2_are_told() {
     for seed in first..first + number("ETCD_DIFFERENTIAL_SEEDS", SEEDS) {
         let mut stores = Stores::start();
         let starts = [&stores.v2, &stores.v3].map(root_index);
-        let watchers = watch_both(&stores, starts);
+        let mut watchers = watch_both(&stores, starts);
         let events = thread::scope(|scope| {
-            let reading = watchers.each_ref().map(|watchers| {
-                watchers.iter().map(|watcher| scope.spawn(|| read_to_end(watcher))).collect::<Vec<_>>()
+            let reading = watchers.each_mut().map(|watchers| {
+                watchers.iter_mut().map(|watcher| scope.spawn(|| read_to_end(watcher))).collect::<Vec<_>>()
             });
             change_everything(&mut stores, seed);
             reading
@@ -49,7 +51,7 @@ fn watches_of_v3_are_told_what_those_of_v2_are_told() {
         });
         assert_same(&stores, events, &format!("seed {seed}, a watch"));
         // A watcher on a busy machine is somewhere between one that keeps up and one that begins at the end.
-        let late = watch_both(&stores, starts).map(|watchers| watchers.iter().map(read_to_end).collect());
+        let late = watch_both(&stores, starts).map(|mut watchers| watchers.iter_mut().map(read_to_end).collect());
         assert_same(&stores, late, &format!("seed {seed}, a late watch"));
     }
 }
@@ -69,18 +71,20 @@ fn watch_both(stores: &Stores, [of_v2, of_v3]: [u64; 2]) -> [Vec<Watcher>; 2] {
 }
 
 fn root_index(client: &Client) -> u64 {
-    client.get("/").expect("the root").index
+    client.keys().get("/").wait().expect("the root").index()
 }
 
 fn watch_everything(client: &Client, after_index: u64) -> Vec<Watcher> {
-    let watch = |(key, recursive)| client.watch(key, &Watch { after_index, recursive, ..Watch::default() });
+    let watch = |(key, recursive)| {
+        client.keys().watch_with(key, &WatchOptions::new().after_index(after_index).recursive(recursive))
+    };
     WATCHED.map(watch).into_iter().map(|watcher| watcher.expect("a watcher")).collect()
 }
 
-fn read_to_end(watcher: &Watcher) -> Vec<Response> {
+fn read_to_end(watcher: &mut Watcher) -> Vec<Response> {
     let mut events = Vec::new();
     loop {
-        let event = match Answer::from(watcher.next_within(PATIENCE_MS)) {
+        let event = match Answer::from(watcher.next().timeout(PATIENCE).wait()) {
             Answer::Response(event) => event,
             other => panic!("{other:?} behind {:?}", events.last()),
         };

@@ -5,9 +5,6 @@
 //! The cases are Go's: what goes in and what comes out. Where this library differs on purpose, the test pins what this
 //! library does, and a comment says "Differs from Go".
 
-// C strings are read as C reads them.
-#![allow(clippy::disallowed_methods)]
-
 mod common_name;
 mod integration;
 mod keys;
@@ -25,3 +22,4 @@ mod store_watch;
 mod table;
 mod watcher;
 mod watching;
+mod whole;

@@ -1,7 +1,7 @@
 //! `etcdserver/api/v2error/error_test.go`, `v2http/http_test.go` and `v2http/httptypes/errors_test.go`: every error that
 //! a server can send, as this client reads it.
 
-use etcd_test_harness::capi::status::*;
+use etcd_client::{ApiCode, ErrorKind};
 use etcd_test_support::Reply;
 
 use crate::scripted::{indexed, of_answer};
@@ -46,38 +46,39 @@ const ERRORS: [(i32, u16, &str); 32] = [
 fn error_write_to() {
     for (code, http_status, message) in ERRORS {
         let body = format!("{{\"errorCode\":{code},\"message\":\"{message}\",\"index\":1}}\n");
-        let failure = of_answer(indexed(http_status, "1", &body), |client| client.get("/foo")).expect_err(message);
+        let error =
+            of_answer(indexed(http_status, "1", &body), |client| client.keys().get("/foo").wait()).expect_err(message);
         // The endpoint's own failure, which a 500 only is a part of.
-        let told = if http_status == 500 { failure.list.first().expect("the cause") } else { &failure };
-        let status = match code {
-            300 => ETCD_ERR_HTTP_STATUS,
-            301 => ETCD_ERR_NO_LEADER,
-            _ => ETCD_ERR_API,
+        let told = if http_status == 500 { error.list().next().expect("the cause") } else { error.clone() };
+        let kind = match code {
+            300 => ErrorKind::HttpStatus,
+            301 => ErrorKind::NoLeader,
+            _ => ErrorKind::Api,
         };
-        assert_eq!((told.status, told.http_status), (status, i32::from(http_status)), "{failure:?}");
-        assert_eq!((told.api_code, told.api_index), (code, 1));
-        assert_eq!((told.api_message.as_deref(), told.api_cause.as_deref()), (Some(message), None));
-        assert!(told.message.contains(&format!("{code}: {message} [1]")), "{}", told.message);
+        assert_eq!((told.kind(), told.http_status()), (kind, Some(http_status)), "{error:?}");
+        assert_eq!((told.api_code(), told.api_index()), (Some(ApiCode::from(code)), Some(1)));
+        assert_eq!((told.api_message(), told.api_cause()), (Some(message), None));
+        assert!(told.to_string().contains(&format!("{code}: {message} [1]")), "{told}");
     }
 }
 
 #[test]
 fn write_error() {
     // No error at all is no answer at all.
-    let nothing = of_answer(Reply::new(200), |client| client.get("/foo")).expect_err("nothing");
-    assert_eq!((nothing.status, nothing.api_code), (ETCD_ERR_EMPTY_BODY, 0));
+    let nothing = of_answer(Reply::new(200), |client| client.keys().get("/foo").wait()).expect_err("nothing");
+    assert_eq!((nothing.kind(), nothing.api_code()), (ErrorKind::EmptyBody, None));
     for (code, http_status, index) in [(100, 404, 123), (101, 412, 456)] {
         let body = format!(r#"{{"errorCode":{code},"message":"m","cause":"/foo/bar","index":{index}}}"#);
         let reply = Reply::etcd(http_status, index, &body);
-        let failure = of_answer(reply, |client| client.get("/foo/bar")).expect_err("an error");
-        assert_eq!((failure.api_code, failure.http_status), (code, i32::from(http_status)));
-        assert_eq!((failure.api_index, failure.api_cause.as_deref()), (index, Some("/foo/bar")));
+        let error = of_answer(reply, |client| client.keys().get("/foo/bar").wait()).expect_err("an error");
+        assert_eq!((error.api_code(), error.http_status()), (Some(ApiCode::from(code)), Some(http_status)));
+        assert_eq!((error.api_index(), error.api_cause()), (Some(index), Some("/foo/bar")));
     }
     let reply = Reply::json(500, r#"{"message":"Internal Server Error"}"#);
-    let failure = of_answer(reply, |client| client.get("/foo")).expect_err("an error");
-    let cause = failure.list.first().expect("the cause");
-    assert_eq!((cause.status, cause.http_status, cause.api_code), (ETCD_ERR_HTTP_STATUS, 500, 0));
-    assert!(cause.message.contains("Internal Server Error"), "{}", cause.message);
+    let error = of_answer(reply, |client| client.keys().get("/foo").wait()).expect_err("an error");
+    let cause = error.list().next().expect("the cause");
+    assert_eq!((cause.kind(), cause.http_status(), cause.api_code()), (ErrorKind::HttpStatus, Some(500), None));
+    assert!(cause.to_string().contains("Internal Server Error"), "{cause}");
 }
 
 #[test]
@@ -85,8 +86,9 @@ fn allow_method() {
     // No call sends a method that etcd does not allow; what stands between may refuse one all the same.
     for allowed in ["GET,POST,PUT", "GET,POST", ""] {
         let reply = Reply::new(405).header("Allow", allowed).header("Content-Type", "text/plain; charset=utf-8");
-        let failure = of_answer(reply.body("Method Not Allowed\n"), |client| client.get("/foo")).expect_err("refused");
-        assert_eq!((failure.status, failure.http_status), (ETCD_ERR_INVALID_RESPONSE, 405));
-        assert!(failure.message.contains("Method Not Allowed"), "{}", failure.message);
+        let error = of_answer(reply.body("Method Not Allowed\n"), |client| client.keys().get("/foo").wait())
+            .expect_err("refused");
+        assert_eq!((error.kind(), error.http_status()), (ErrorKind::InvalidResponse, Some(405)));
+        assert!(error.to_string().contains("Method Not Allowed"), "{error}");
     }
 }

@@ -2,26 +2,27 @@
 //!
 //! What no option can hold is in the endpoint's own query, which goes with every keys request.
 
-use etcd_test_harness::capi::keys::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST};
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Get, Set};
+use etcd_client::ApiCode;
+use etcd_client::keys::{GetOptions, PrevExist, SetOptions};
+use etcd_test_clients::{ValueText, ms};
 use etcd_test_support::wait_until;
 
 use crate::scripted::{indexed, of_answer};
 use crate::space::{Space, node, refusal};
+use crate::whole::whole;
 
 #[test]
 fn bad_refresh_request() {
     let space = Space::shared();
     space.oracle.set(&space.key("foo"), "bar");
-    let refresh = Set { refresh: true, ..Set::default() };
+    let refresh = SetOptions::new().refresh(true);
     for value in ["test", "10"] {
-        refusal(space.client.set_with(None, &space.key("foo"), value, &refresh), ETCD_API_REFRESH_VALUE);
+        refusal(space.client.keys().set_with(&space.key("foo"), value, &refresh).wait(), ApiCode::REFRESH_VALUE);
     }
-    refusal(space.client.set_with(None, &space.key("foo"), "", &refresh), ETCD_API_REFRESH_TTL_REQUIRED);
+    refusal(space.client.keys().set_with(&space.key("foo"), "", &refresh).wait(), ApiCode::REFRESH_TTL_REQUIRED);
     // Go's clients send no TTL as no parameter, and so does this one; an empty one is none too.
-    let empty = space.client_with("ttl=").set_with(None, &space.key("foo"), "", &refresh);
-    refusal(empty, ETCD_API_REFRESH_TTL_REQUIRED);
+    let empty = space.client_with("ttl=").keys().set_with(&space.key("foo"), "", &refresh).wait();
+    refusal(empty, ApiCode::REFRESH_TTL_REQUIRED);
     assert_eq!(space.oracle.value(&space.key("foo")).as_deref(), Some("bar"));
 }
 
@@ -30,98 +31,100 @@ fn bad_parse_request() {
     // A PUT without a body, and a path that is none of the keys': no call makes such a request.
     for cause in ["missing form body", "incorrect key prefix"] {
         let body = format!(r#"{{"errorCode":210,"message":"Invalid POST form","cause":"{cause}","index":0}}"#);
-        let failure = refusal(of_answer(indexed(400, "0", &body), |client| client.get("/")), ETCD_API_INVALID_FORM);
-        assert_eq!((failure.api_cause.as_deref(), failure.http_status), (Some(cause), 400));
+        let error =
+            refusal(of_answer(indexed(400, "0", &body), |client| client.keys().get("/").wait()), ApiCode::INVALID_FORM);
+        assert_eq!((error.api_cause(), error.http_status()), (Some(cause), Some(400)));
     }
     let space = Space::shared();
     let cases = [
-        ("prevIndex=garbage", ETCD_API_INDEX_NAN),
-        ("prevIndex=1.5", ETCD_API_INDEX_NAN),
-        ("prevIndex=-1", ETCD_API_INDEX_NAN),
-        ("waitIndex=garbage", ETCD_API_INDEX_NAN),
-        ("waitIndex=%3F%3F", ETCD_API_INDEX_NAN),
-        ("ttl=-1", ETCD_API_TTL_NAN),
-        ("recursive=hahaha", ETCD_API_INVALID_FIELD),
-        ("recursive=1234", ETCD_API_INVALID_FIELD),
-        ("recursive=%3F", ETCD_API_INVALID_FIELD),
-        ("sorted=%3F", ETCD_API_INVALID_FIELD),
-        ("sorted=x", ETCD_API_INVALID_FIELD),
-        ("wait=%3F%21", ETCD_API_INVALID_FIELD),
-        ("wait=yes", ETCD_API_INVALID_FIELD),
-        ("prevExist=yes", ETCD_API_INVALID_FIELD),
-        ("prevExist=%232", ETCD_API_INVALID_FIELD),
-        ("dir=no", ETCD_API_INVALID_FIELD),
-        ("dir=file", ETCD_API_INVALID_FIELD),
-        ("quorum=no", ETCD_API_INVALID_FIELD),
-        ("quorum=file", ETCD_API_INVALID_FIELD),
-        ("stream=zzz", ETCD_API_INVALID_FIELD),
-        ("stream=something", ETCD_API_INVALID_FIELD),
-        ("prevValue=", ETCD_API_PREV_VALUE_REQUIRED),
+        ("prevIndex=garbage", ApiCode::INDEX_NAN),
+        ("prevIndex=1.5", ApiCode::INDEX_NAN),
+        ("prevIndex=-1", ApiCode::INDEX_NAN),
+        ("waitIndex=garbage", ApiCode::INDEX_NAN),
+        ("waitIndex=%3F%3F", ApiCode::INDEX_NAN),
+        ("ttl=-1", ApiCode::TTL_NAN),
+        ("recursive=hahaha", ApiCode::INVALID_FIELD),
+        ("recursive=1234", ApiCode::INVALID_FIELD),
+        ("recursive=%3F", ApiCode::INVALID_FIELD),
+        ("sorted=%3F", ApiCode::INVALID_FIELD),
+        ("sorted=x", ApiCode::INVALID_FIELD),
+        ("wait=%3F%21", ApiCode::INVALID_FIELD),
+        ("wait=yes", ApiCode::INVALID_FIELD),
+        ("prevExist=yes", ApiCode::INVALID_FIELD),
+        ("prevExist=%232", ApiCode::INVALID_FIELD),
+        ("dir=no", ApiCode::INVALID_FIELD),
+        ("dir=file", ApiCode::INVALID_FIELD),
+        ("quorum=no", ApiCode::INVALID_FIELD),
+        ("quorum=file", ApiCode::INVALID_FIELD),
+        ("stream=zzz", ApiCode::INVALID_FIELD),
+        ("stream=something", ApiCode::INVALID_FIELD),
+        ("prevValue=", ApiCode::PREV_VALUE_REQUIRED),
         // Only a GET waits. Go's test asks with HEAD, which no call sends.
-        ("wait=true", ETCD_API_INVALID_FIELD),
+        ("wait=true", ApiCode::INVALID_FIELD),
     ];
     for (query, code) in cases {
-        let failure = refusal(space.client_with(query).set(&space.key("foo"), ""), code);
-        assert_eq!(failure.http_status, 400, "{query}");
+        let error = refusal(space.client_with(query).keys().set(&space.key("foo"), "").wait(), code);
+        assert_eq!(error.http_status(), Some(400), "{query}");
     }
-    for (query, code) in [("prevExist=wrong", ETCD_API_INVALID_FIELD), ("ttl=wrong", ETCD_API_TTL_NAN)] {
-        refusal(space.client_with(query).get(&space.key("foo")), code);
+    for (query, code) in [("prevExist=wrong", ApiCode::INVALID_FIELD), ("ttl=wrong", ApiCode::TTL_NAN)] {
+        refusal(space.client_with(query).keys().get(&space.key("foo")).wait(), code);
     }
     // Of two values the form's counts, so a good one there hides a bad one in the query.
-    let ttl = Set { ttl_ms: Some(60_000), ..Set::default() };
-    let set = space.client_with("ttl=garbage").set_with(None, &space.key("foo"), "", &ttl).expect("set");
-    assert_eq!(node(&set).ttl, 60);
+    let ttl = SetOptions::new().ttl(ms(60_000));
+    let set = space.client_with("ttl=garbage").keys().set_with(&space.key("foo"), "", &ttl).wait().expect("set");
+    assert_eq!(node(&set).ttl_seconds(), Some(60));
     // prevExist is in the query; there the call's own word takes the place of the endpoint's.
-    refusal(space.client_with("prevExist=yes").create(&space.key("foo"), ""), ETCD_API_NODE_EXIST);
+    refusal(space.client_with("prevExist=yes").keys().create(&space.key("foo"), "").wait(), ApiCode::NODE_EXIST);
 }
 
 #[test]
 fn good_parse_request() {
     let space = Space::shared();
-    let (key, none) = (space.key("foo"), Set::default());
-    let set = |options: Set<'_>| space.client.set_with(None, &key, "some value", &options);
-    let with = |query: &str| space.client_with(query).set(&key, "some value").expect("set");
+    let key = space.key("foo");
+    let set = |options: SetOptions| space.client.keys().set_with(&key, "some value", &options).wait();
+    let with = |query: &str| space.client_with(query).keys().set(&key, "some value").wait().expect("set");
     // The value; then the key alone, all else default.
-    let first = set(none).expect("set");
-    assert_eq!(node(&first).value, "some value");
-    assert_eq!(node(&space.client.get(&key).expect("got")).value, "some value");
+    let first = set(SetOptions::new()).expect("set");
+    assert_eq!(first.value_text(), "some value");
+    assert_eq!(space.client.keys().get(&key).wait().expect("got").value_text(), "some value");
     // prevIndex
-    let failure = refusal(set(Set { prev_index: 98_765, ..none }), ETCD_API_COMPARE_FAILED);
-    let cause = format!("[98765 != {}]", node(&first).modified_index);
-    assert_eq!(failure.api_cause, Some(cause));
+    let error = refusal(set(SetOptions::new().prev_index(98_765)), ApiCode::COMPARE_FAILED);
+    let cause = format!("[98765 != {}]", node(&first).modified_index());
+    assert_eq!(error.api_cause(), Some(cause.as_str()));
     // recursive, sorted and quorum are read on every method
     for query in ["recursive=true", "sorted=true", "quorum=true"] {
-        assert_eq!(with(query).action, "set", "{query}");
+        assert_eq!(with(query).action_name(), "set", "{query}");
     }
-    let all = Get { recursive: true, sort: true, quorum: true, no_ttls: false };
-    assert_eq!(node(&space.client.get_with(None, &key, &all).expect("got")).value, "some value");
+    let all = GetOptions::new().recursive(true).sort(true).quorum(true);
+    assert_eq!(space.client.keys().get_with(&key, &all).wait().expect("got").value_text(), "some value");
     // wait
-    let wait = format!("wait=true&waitIndex={}", node(&first).modified_index);
-    let event = space.client_with(&wait).get_locally(&key, &Get::default()).expect("an event");
-    assert_eq!((event.action.as_str(), event.node), ("set", first.node));
+    let wait = format!("wait=true&waitIndex={}", node(&first).modified_index());
+    let event =
+        space.client_with(&wait).keys().get_with(&key, &GetOptions::new().quorum(false)).wait().expect("an event");
+    assert_eq!((event.action_name(), whole(event.node())), ("set", whole(first.node())));
     // An empty TTL, one, and none at all
-    assert_eq!(node(&with("ttl=")).expiration, None);
-    assert_eq!(node(&with("ttl=5678")).ttl, 5678);
+    assert_eq!(node(&with("ttl=")).expiration(), None);
+    assert_eq!(node(&with("ttl=5678")).ttl_seconds(), Some(5678));
     let gone = space.key("gone");
-    space.client_with("ttl=0").set(&gone, "").expect("set");
+    space.client_with("ttl=0").keys().set(&gone, "").wait().expect("set");
     wait_until("it expires at once", || space.oracle.value(&gone).is_none());
     // dir, and dir negatively
-    let dir = Set { dir: true, ..none };
-    assert!(node(&space.client.set_with(None, &space.key("d"), "", &dir).expect("a directory")).is_dir);
-    assert!(!node(&with("dir=false")).is_dir);
+    let dir = SetOptions::new().dir(true);
+    assert!(node(&space.client.keys().set_with(&space.key("d"), "", &dir).wait().expect("a directory")).is_dir());
+    assert!(!node(&with("dir=false")).is_dir());
     // prevExist, both ways
-    assert_eq!(set(Set { prev_exist: ETCD_PREV_EXIST, ..none }).expect("updated").action, "update");
-    refusal(set(Set { prev_exist: ETCD_PREV_NO_EXIST, ..none }), ETCD_API_NODE_EXIST);
+    assert_eq!(set(SetOptions::new().prev_exist(PrevExist::Exist)).expect("updated").action_name(), "update");
+    refusal(set(SetOptions::new().prev_exist(PrevExist::NoExist)), ApiCode::NODE_EXIST);
     // A mix of them
-    let mix = Set { prev_exist: ETCD_PREV_EXIST, prev_value: Some("some value"), ..none };
-    assert_eq!(set(mix).expect("swapped").action, "compareAndSwap");
+    let mix = SetOptions::new().prev_exist(PrevExist::Exist).prev_value("some value");
+    assert_eq!(set(mix).expect("swapped").action_name(), "compareAndSwap");
     // A parameter in the query counts, but the form's counts more
-    let failure = refusal(space.client_with("prevValue=woof").set(&key, ""), ETCD_API_COMPARE_FAILED);
-    assert_eq!(failure.api_cause.as_deref(), Some("[woof != some value]"));
-    let both = Set { prev_value: Some("miaow"), ..none };
-    let failure = space.client_with("prevValue=woof").set_with(None, &key, "", &both);
-    assert_eq!(refusal(failure, ETCD_API_COMPARE_FAILED).api_cause.as_deref(), Some("[miaow != some value]"));
+    let error = refusal(space.client_with("prevValue=woof").keys().set(&key, "").wait(), ApiCode::COMPARE_FAILED);
+    assert_eq!(error.api_cause(), Some("[woof != some value]"));
+    let both = SetOptions::new().prev_value("miaow");
+    let answer = space.client_with("prevValue=woof").keys().set_with(&key, "", &both).wait();
+    assert_eq!(refusal(answer, ApiCode::COMPARE_FAILED).api_cause(), Some("[miaow != some value]"));
     // noValueOnSuccess
-    let quiet = set(Set { no_value_on_success: true, ..none }).expect("set");
-    assert_eq!((quiet.action.as_str(), quiet.node), ("set", None));
+    let quiet = set(SetOptions::new().no_value_on_success(true)).expect("set");
+    assert_eq!((quiet.action_name(), whole(quiet.node())), ("set", None));
 }

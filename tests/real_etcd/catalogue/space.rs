@@ -3,8 +3,9 @@
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, MutexGuard, OnceLock, TryLockError};
 
-use etcd_test_harness::capi::status::{ETCD_ERR_API, ETCD_NOT_APPLIED};
-use etcd_test_harness::{Client, Config, Failure, Node, Response};
+use etcd_client::keys::{Node, Response};
+use etcd_client::{ApiCode, Client, Error, ErrorKind, Outcome};
+use etcd_test_clients::client;
 use etcd_test_support::waiting::wait_for;
 use etcd_test_support::{Api, EtcdServer, Oracle, report_skip};
 
@@ -60,12 +61,12 @@ impl Space {
         static NEXT: AtomicUsize = AtomicUsize::new(0);
         let endpoint = server.endpoint();
         let dir = format!("/test-{}", NEXT.fetch_add(1, Ordering::Relaxed));
-        Space { client: Client::of(&endpoint), oracle: Oracle::new(endpoint.clone()), endpoint, dir, _alone: alone }
+        Space { client: client(&endpoint), oracle: Oracle::new(endpoint.clone()), endpoint, dir, _alone: alone }
     }
 
     /// A client whose every keys request carries this query too: the way to parameters that no option sets.
     pub(crate) fn client_with(&self, query: &str) -> Client {
-        Config::new(&[format!("{}/?{query}", self.endpoint)]).build()
+        client(&format!("{}/?{query}", self.endpoint))
     }
 
     /// A key in the test's own directory.
@@ -104,19 +105,19 @@ pub(crate) fn skips_over_v3(why: &str) -> bool {
 }
 
 /// The response's node.
-pub(crate) fn node(response: &Response) -> &Node {
-    response.node.as_ref().expect("a node")
+pub(crate) fn node(response: &Response) -> Node<'_> {
+    response.node().expect("a node")
 }
 
 /// The node that was there before.
-pub(crate) fn prev_node(response: &Response) -> &Node {
-    response.prev_node.as_ref().expect("a previous node")
+pub(crate) fn prev_node(response: &Response) -> Node<'_> {
+    response.prev_node().expect("a previous node")
 }
 
 /// Etcd's refusal with that code, which leaves everything as it was.
-pub(crate) fn refusal(result: Result<Response, Failure>, code: i32) -> Failure {
-    let failure = result.expect_err("a refusal");
-    let told = (failure.status, failure.api_code, failure.outcome);
-    assert_eq!(told, (ETCD_ERR_API, code, ETCD_NOT_APPLIED), "{failure:?}");
-    failure
+pub(crate) fn refusal(result: Result<Response, Error>, code: ApiCode) -> Error {
+    let error = result.expect_err("a refusal");
+    let told = (error.kind(), error.api_code(), error.outcome());
+    assert_eq!(told, (ErrorKind::Api, Some(code), Outcome::NotApplied), "{error:?}");
+    error
 }

@@ -1,19 +1,21 @@
 //! The watches of `client/keys_test.go`: what a watch asks for, and where it goes on.
 
-use std::ptr::{null, null_mut};
+use std::time::Duration;
 
-use etcd_test_harness::capi::keys::watcher::{etcd_watcher_free, etcd_watcher_new, etcd_watcher_next};
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Node, Watch};
+use etcd_client::keys::WatchOptions;
+use etcd_client::{ApiCode, Client, ErrorKind};
+use etcd_test_clients::{ValueText, client_over_v2, config};
 use etcd_test_support::{Place, Reply, ScriptedServer};
 
 use crate::scripted::indexed;
+use crate::whole::{WholeNode, whole};
 
 /// As Go watches: one request for each event. This library's default is a stream.
-const AS_GO: Watch =
-    Watch { after_index: 0, skip: 0, recursive: false, resync: false, stream: false, idle_timeout_ms: 0, linger_ms: 0 };
+fn as_go() -> WatchOptions {
+    WatchOptions::new().stream(false).idle_timeout(Duration::ZERO)
+}
 
-const PATIENCE_MS: i64 = 20_000;
+const PATIENCE: Duration = Duration::from_secs(20);
 
 fn event() -> Reply {
     indexed(200, "20", r#"{"action":"set","node":{"key":"/foo/bar","value":"v","modifiedIndex":21,"createdIndex":21}}"#)
@@ -27,14 +29,15 @@ fn waiting() -> Reply {
 #[test]
 fn wait_action() {
     let cases = [
-        (AS_GO, "recursive=false&wait=true&waitIndex=0"),
-        (Watch { after_index: 11, ..AS_GO }, "recursive=false&wait=true&waitIndex=12"),
-        (Watch { after_index: 11, recursive: true, ..AS_GO }, "recursive=true&wait=true&waitIndex=12"),
+        (as_go(), "recursive=false&wait=true&waitIndex=0"),
+        (as_go().after_index(11), "recursive=false&wait=true&waitIndex=12"),
+        (as_go().after_index(11).recursive(true), "recursive=true&wait=true&waitIndex=12"),
     ];
     for (options, query) in cases {
         let server = ScriptedServer::always(event());
-        let client = Client::over_v2(&server.endpoint());
-        client.watch("/foo/bar", &options).expect("a watcher").next_within(PATIENCE_MS).expect(query);
+        let client = client_over_v2(&server.endpoint());
+        let mut watcher = client.keys().watch_with("/foo/bar", &options).expect("a watcher");
+        watcher.next().timeout(PATIENCE).wait().expect(query);
         let request = server.requests().remove(0);
         assert_eq!((request.method.as_str(), request.target), ("GET", format!("/v2/keys/foo/bar?{query}")));
     }
@@ -44,16 +47,16 @@ fn wait_action() {
 fn http_watcher_next_wait_action() {
     let body = r#"{"action":"update","node":{"key":"/pants/foo/bar/baz","value":"snarf","modifiedIndex":21,"createdIndex":19},"prevNode":{"key":"/pants/foo/bar/baz","value":"snazz","modifiedIndex":20,"createdIndex":19}}"#;
     let server = ScriptedServer::sequence(vec![indexed(200, "42", body), waiting()]);
-    let client = Config::new(&[server.endpoint()]).keys_prefix("/pants").build();
-    let options = Watch { after_index: 18, recursive: true, ..AS_GO };
-    let watcher = client.watch("/foo/bar", &options).expect("a watcher");
-    let event = watcher.next_within(PATIENCE_MS).expect("an event");
+    let client = Client::new(config(&[server.endpoint()]).set("keys_prefix", "/pants")).expect("a client");
+    let options = as_go().after_index(18).recursive(true);
+    let mut watcher = client.keys().watch_with("/foo/bar", &options).expect("a watcher");
+    let event = watcher.next().timeout(PATIENCE).wait().expect("an event");
     let node = |value: &str, modified_index| {
         let key = "/pants/foo/bar/baz".into();
-        Some(Node { key, value: value.into(), created_index: 19, modified_index, ..Node::default() })
+        Some(WholeNode { key, value: value.into(), created_index: 19, modified_index, ..WholeNode::default() })
     };
-    assert_eq!((event.action.as_str(), event.index), ("update", 42));
-    assert_eq!((event.node, event.prev_node), (node("snarf", 21), node("snazz", 20)));
+    assert_eq!((event.action_name(), event.index()), ("update", 42));
+    assert_eq!((whole(event.node()), whole(event.prev_node())), (node("snarf", 21), node("snazz", 20)));
     // The watch continues after the event, whatever the header said.
     let targets: Vec<_> = server.wait_for_requests(2).into_iter().map(|request| request.target).collect();
     let target = |index| format!("/pants/foo/bar?recursive=true&wait=true&waitIndex={index}");
@@ -64,19 +67,19 @@ fn http_watcher_next_wait_action() {
 fn http_watcher_next_fail() {
     let missing = r#"{"errorCode":100,"message":"Key not found","cause":"/foo","index":18}"#;
     let cases = [
-        ("a broken connection", Reply::hang_up(), ETCD_ERR_CLUSTER, 0),
-        ("a teapot", Reply::new(418), ETCD_ERR_INVALID_RESPONSE, 0),
-        ("an error of etcd", indexed(404, "18", missing), ETCD_ERR_API, ETCD_API_KEY_NOT_FOUND),
+        ("a broken connection", Reply::hang_up(), ErrorKind::Cluster, None),
+        ("a teapot", Reply::new(418), ErrorKind::InvalidResponse, None),
+        ("an error of etcd", indexed(404, "18", missing), ErrorKind::Api, Some(ApiCode::KEY_NOT_FOUND)),
     ];
-    for (name, reply, status, api_code) in cases {
+    for (name, reply, kind, api_code) in cases {
         let server = ScriptedServer::sequence(vec![reply, event()]);
-        let client = Client::over_v2(&server.endpoint());
-        let options = Watch { after_index: 18, recursive: true, ..AS_GO };
-        let watcher = client.watch("/foo", &options).expect("a watcher");
-        let failure = watcher.next_within(PATIENCE_MS).expect_err(name);
-        assert_eq!((failure.status, failure.api_code), (status, api_code), "{name}");
+        let client = client_over_v2(&server.endpoint());
+        let options = as_go().after_index(18).recursive(true);
+        let mut watcher = client.keys().watch_with("/foo", &options).expect("a watcher");
+        let error = watcher.next().timeout(PATIENCE).wait().expect_err(name);
+        assert_eq!((error.kind(), error.api_code()), (kind, api_code), "{name}");
         // The next call goes on from the same place.
-        assert_eq!(watcher.next_within(PATIENCE_MS).expect(name).value(), "v");
+        assert_eq!(watcher.next().timeout(PATIENCE).wait().expect(name).value_text(), "v");
         let requests = server.requests();
         assert_eq!(requests[0].target, "/v2/keys/foo?recursive=true&wait=true&waitIndex=19");
         assert_eq!(requests[1].target, requests[0].target, "{name}");
@@ -86,28 +89,23 @@ fn http_watcher_next_fail() {
 #[test]
 fn http_keys_api_watcher_action() {
     let cases = [
-        ("empty options", AS_GO, "recursive=false&wait=true&waitIndex=0"),
-        ("recursive", Watch { recursive: true, ..AS_GO }, "recursive=true&wait=true&waitIndex=0"),
-        ("after an index", Watch { after_index: 19, ..AS_GO }, "recursive=false&wait=true&waitIndex=20"),
+        ("empty options", as_go(), "recursive=false&wait=true&waitIndex=0"),
+        ("recursive", as_go().recursive(true), "recursive=true&wait=true&waitIndex=0"),
+        ("after an index", as_go().after_index(19), "recursive=false&wait=true&waitIndex=20"),
         // Differs from Go: many events come in one answer.
-        ("the default", Watch::default(), "recursive=false&stream=true&wait=true&waitIndex=0"),
+        ("the default", WatchOptions::new(), "recursive=false&stream=true&wait=true&waitIndex=0"),
     ];
     for (name, options, query) in cases {
         let server = ScriptedServer::always(event());
-        let client = Client::over_v2(&server.endpoint());
-        let watcher = client.watch("/foo/bar", &options).expect("a watcher");
-        watcher.next_within(PATIENCE_MS).expect(name);
+        let client = client_over_v2(&server.endpoint());
+        let mut watcher = client.keys().watch_with("/foo/bar", &options).expect("a watcher");
+        watcher.next().timeout(PATIENCE).wait().expect(name);
         assert_eq!(server.requests()[0].query(), query, "{name}");
     }
     // No options at all are the default ones.
     let server = ScriptedServer::always(event());
-    let client = Client::over_v2(&server.endpoint());
-    let mut watcher = null_mut();
-    // SAFETY: the client is alive, the watcher is freed once.
-    unsafe {
-        let status = etcd_watcher_new(client.raw(), c"/foo/bar".as_ptr(), null(), &mut watcher, null_mut());
-        assert_eq!((status, etcd_watcher_next(watcher, null(), null_mut(), null_mut())), (0, 0));
-        etcd_watcher_free(watcher);
-    }
+    let client = client_over_v2(&server.endpoint());
+    let mut watcher = client.keys().watch("/foo/bar").expect("a watcher");
+    watcher.next().timeout(PATIENCE).wait().expect("an event");
     assert_eq!(server.requests()[0].query(), "recursive=false&stream=true&wait=true&waitIndex=0");
 }

@@ -1,24 +1,25 @@
 //! Watches on the etcds of `space`, from the moment at which the server knows them.
 
 use std::thread;
+use std::time::Duration;
 
-use etcd_test_harness::{Response, Watch, Watcher};
+use etcd_client::keys::{Response, WatchOptions, Watcher};
 use etcd_test_support::wait_until;
 
 use crate::space::Space;
 
-const PATIENCE_MS: i64 = 20_000;
+const PATIENCE: Duration = Duration::from_secs(20);
 
 /// The next event, which must come.
-pub(crate) fn next(watcher: &Watcher) -> Response {
-    watcher.next_within(PATIENCE_MS).expect("an event")
+pub(crate) fn next(watcher: &mut Watcher) -> Response {
+    watcher.next().timeout(PATIENCE).wait().expect("an event")
 }
 
 impl Space {
     /// A watch of a key of the test's own directory, starting after an index.
     pub(crate) fn watch_after(&self, after_index: u64, name: &str, recursive: bool) -> Watcher {
-        let options = Watch { after_index, recursive, ..Watch::default() };
-        self.client.watch(&self.key(name), &options).expect("a watcher")
+        let options = WatchOptions::new().after_index(after_index).recursive(recursive);
+        self.client.keys().watch_with(&self.key(name), &options).expect("a watcher")
     }
 
     /// The first event of a watch from now on, and what `write` returns, which is called once the server has the watch.
@@ -26,9 +27,9 @@ impl Space {
     pub(crate) fn first_event<T>(&self, name: &str, recursive: bool, write: impl FnOnce() -> T) -> (Response, T) {
         let watchers = || self.oracle.get("/v2/stats/store").json()["watchers"].as_u64();
         wait_until("the watches of earlier tests are gone", || watchers() == Some(0));
-        let watcher = self.watch_after(0, name, recursive);
+        let mut watcher = self.watch_after(0, name, recursive);
         thread::scope(|scope| {
-            let event = scope.spawn(|| next(&watcher));
+            let event = scope.spawn(|| next(&mut watcher));
             wait_until("the server has the watch", || watchers() == Some(1));
             let written = write();
             (event.join().expect("no panic"), written)

@@ -12,16 +12,7 @@ pub(super) struct InTheAnswer {
     pub(super) as_ours: fn(&Operation, &mut Answer) -> bool,
 }
 
-pub(super) const IN_THE_ANSWER: [InTheAnswer; 4] = [
-    InTheAnswer {
-        name: "NUL in the text of an error",
-        reason: "the texts of an error are C strings: U+FFFD stands for NUL",
-        as_ours: |_, answer| {
-            let Answer::Failure(failure) = answer else { return false };
-            let shown = failure.cause.replace('\0', "\u{fffd}");
-            std::mem::replace(&mut failure.cause, shown).contains('\0')
-        },
-    },
+pub(super) const IN_THE_ANSWER: [InTheAnswer; 3] = [
     InTheAnswer {
         name: "hidden keys in a watch of what is above them",
         reason: "a live watch never sees them, and the server's history gives them all the same",

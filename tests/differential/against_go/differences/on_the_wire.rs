@@ -57,7 +57,7 @@ pub(super) const ON_THE_WIRE: [OnTheWire; 7] = [
         as_ours: |_, wires| {
             each(wires, |wire| {
                 let agent = wire.header("user-agent").filter(|agent| *agent == "Go-http-client/1.1");
-                agent.map(|agent| *agent = format!("libetcd_client/{}", etcd_test_harness::version())).is_some()
+                agent.map(|agent| *agent = format!("libetcd_client/{}", etcd_client::VERSION)).is_some()
             })
         },
     },

@@ -26,7 +26,7 @@ pub(super) const REFUSED: [Refused; 6] = [
         },
     },
     Refused {
-        name: "an id or a name that is empty or no single segment of a path",
+        name: "a name that is empty or no single segment of a path",
         reason: "it asks for another thing than the one that was meant",
         refuses: |operation| {
             let name = operation.admin().and_then(Admin::segment);

@@ -1,7 +1,7 @@
 //! The results of both clients in one form. `tests/lib/go/v3/driver/answer.go` writes it as JSON.
 
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{KeyValue, KvResponse, KvResult};
+use etcd_client::kv::{DeleteResponse, GetResponse, Header, KeyValue, OpResponse, PutResponse, TxnResponse};
+use etcd_client::{Error, ErrorKind, Outcome};
 use serde::Deserialize;
 
 use super::operation::{Bytes, LEASES};
@@ -18,7 +18,7 @@ pub(super) enum Answer {
     },
     Refusal {
         code: i32,
-        grpc_code: i32,
+        grpc_code: u32,
         message: String,
     },
     /// The client refused the arguments.
@@ -99,37 +99,78 @@ impl Answer {
     }
 }
 
-impl From<KvResult> for Answer {
-    fn from(result: KvResult) -> Answer {
-        let failure = match result {
-            Ok(response) => return Answer::Response(response.into()),
-            Err(failure) => failure,
-        };
-        match (failure.status, failure.outcome) {
-            (ETCD_ERR_INVALID_ARGUMENT, ETCD_NOT_APPLIED) => Answer::Invalid,
-            (ETCD_ERR_CONDITION, ETCD_NOT_APPLIED) => {
-                Answer::Condition { revision: failure.api_index, current: failure.kv.map(|kv| (*kv).into()) }
+impl From<Error> for Answer {
+    fn from(error: Error) -> Answer {
+        match (error.kind(), error.outcome()) {
+            (ErrorKind::InvalidArgument, Outcome::NotApplied) => Answer::Invalid,
+            (ErrorKind::Condition, Outcome::NotApplied) => {
+                Answer::Condition { revision: error.api_index().unwrap_or(0), current: error.kv().map(Entry::from) }
             }
-            (ETCD_ERR_API, ETCD_NOT_APPLIED) => Answer::Refusal {
-                code: failure.api_code,
-                grpc_code: failure.grpc_code,
-                message: failure.api_message.unwrap_or_default(),
+            (ErrorKind::Api, Outcome::NotApplied) => Answer::Refusal {
+                code: error.api_code().map_or(0, i32::from),
+                grpc_code: error.grpc_code().unwrap_or(0),
+                message: error.api_message().unwrap_or_default().to_owned(),
             },
-            _ => Answer::Failure(format!("{failure:?}")),
+            _ => Answer::Failure(format!("{error:?}")),
         }
     }
 }
 
-impl From<KvResponse> for Response {
-    fn from(KvResponse { revision, succeeded, kvs, count, more, parts }: KvResponse) -> Response {
+impl Response {
+    /// The driver says of every response but a transaction's that it has succeeded.
+    fn of(header: Header, kvs: impl IntoIterator<Item = KeyValue>) -> Response {
         let entries = kvs.into_iter().map(Entry::from).collect();
-        Response { revision, succeeded, entries, count, more, parts: parts.into_iter().map(Response::from).collect() }
+        Response { revision: header.revision, succeeded: true, entries, count: 0, more: false, parts: Vec::new() }
+    }
+}
+
+impl From<GetResponse> for Response {
+    fn from(get: GetResponse) -> Response {
+        Response { count: get.count, more: get.more, ..Response::of(get.header, get.kvs) }
+    }
+}
+
+impl From<PutResponse> for Response {
+    fn from(put: PutResponse) -> Response {
+        Response::of(put.header, put.prev_kv)
+    }
+}
+
+impl From<DeleteResponse> for Response {
+    fn from(delete: DeleteResponse) -> Response {
+        Response { count: delete.deleted, ..Response::of(delete.header, delete.prev_kvs) }
+    }
+}
+
+impl From<TxnResponse> for Response {
+    fn from(txn: TxnResponse) -> Response {
+        let parts = txn.responses.into_iter().map(Response::from).collect();
+        Response { succeeded: txn.succeeded, parts, ..Response::of(txn.header, []) }
+    }
+}
+
+impl From<OpResponse> for Response {
+    fn from(response: OpResponse) -> Response {
+        match response {
+            OpResponse::Get(get) => get.into(),
+            OpResponse::Put(put) => put.into(),
+            OpResponse::Delete(delete) => delete.into(),
+            OpResponse::Txn(txn) => txn.into(),
+            other => panic!("no operation here is answered with {other:?}"),
+        }
     }
 }
 
 impl From<KeyValue> for Entry {
-    fn from(KeyValue { key, value, version, create_revision, mod_revision, lease }: KeyValue) -> Entry {
-        Entry { key: key.into(), value: value.into(), version, create_revision, mod_revision, lease: lease.into() }
+    fn from(kv: KeyValue) -> Entry {
+        Entry {
+            key: kv.key().into(),
+            value: kv.value().into(),
+            version: kv.version(),
+            create_revision: kv.create_revision(),
+            mod_revision: kv.mod_revision(),
+            lease: kv.lease().map_or(Lease::None, Lease::from),
+        }
     }
 }
 

@@ -48,9 +48,9 @@ const DIFFERENCES: [Difference; 7] = [
         example: || get(Range { prefix: true, end: Some("c".into()), ..Range::single("a") }),
     },
     Difference {
-        reason: "A negative limit or revision is refused. etcd silently treats it as 0.",
-        rule: Rule::Invalid(|operation| matches!(operation, Operation::Get(get) if get.limit < 0 || get.revision < 0)),
-        example: || Operation::Get(Get { range: Range::single("a"), limit: -1, ..Get::default() }),
+        reason: "A negative revision is refused. etcd silently treats it as 0.",
+        rule: Rule::Invalid(|operation| matches!(operation, Operation::Get(get) if get.revision < 0)),
+        example: || Operation::Get(Get { range: Range::single("a"), revision: -1, ..Get::default() }),
     },
     Difference {
         reason: "A delete of the empty prefix is refused, because one unset variable would empty the store.",

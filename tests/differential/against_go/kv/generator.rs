@@ -2,20 +2,26 @@
 
 use std::collections::BTreeSet;
 
-use etcd_test_harness::capi::kv::arguments::*;
+use etcd_client::kv::{Relation, SortField};
 use fastrand::Rng;
 
 use super::answer::{Answer, Entry};
-use super::operation::{Bytes, Call, Compare, Delete, Get, LEASES, Operation, Put, Range, Txn};
+use super::operation::{Bytes, Call, Compare, Delete, Field, Get, LEASES, Operation, Put, Range, Txn};
 use super::{MAX_REQUEST_BYTES, MAX_TXN_OPS};
 
 /// They overlap with each other and with the keys.
 const NAMESPACES: [&[u8]; 7] = [b"", b"", b"a", b"a/", b"\0", b"\xff", b"n\xff"];
 const KEY_BYTES: [u8; 6] = *b"ab/\0\x80\xff";
+const SORT_FIELDS: [SortField; 5] =
+    [SortField::Key, SortField::Version, SortField::CreateRevision, SortField::ModRevision, SortField::Value];
+const FIELDS: [Field; 5] = [Field::Version, Field::CreateRevision, Field::ModRevision, Field::Value, Field::Lease];
+const RELATIONS: [Relation; 4] = [Relation::Equal, Relation::Greater, Relation::Less, Relation::NotEqual];
+/// etcd's limit is a signed number.
+const MAX_LIMIT: usize = isize::MAX.cast_unsigned();
 const MISSING_LEASE: i64 = 2;
 const MAX_NESTING: usize = 3;
 /// No lease expires during a run.
-const DAY_MS: i64 = 86_400_000;
+const DAY_MS: u64 = 86_400_000;
 
 pub(super) struct Generator {
     rng: Rng,
@@ -87,9 +93,9 @@ impl Generator {
         Get {
             after_key: (!range.is_single() && self.one_in(5)).then(|| self.key()),
             range,
-            limit: if self.one_in(300) { -1 } else { self.pick([0, 0, 0, 0, 1, 2, 5, i64::MAX]) },
+            limit: self.pick([0, 0, 0, 0, 1, 2, 5, MAX_LIMIT]),
             revision: if self.one_in(300) { -1 } else { self.revision_or_0() },
-            sort: self.rng.bool().then(|| self.rng.i32(ETCD_KV_KEY..=ETCD_KV_VALUE)),
+            sort: self.rng.bool().then(|| self.pick(SORT_FIELDS)),
             descending: self.rng.bool(),
             serializable: self.one_in(4),
             keys_only: self.one_in(6),
@@ -150,21 +156,21 @@ impl Generator {
     }
 
     fn compare(&mut self) -> Compare {
-        let field = self.rng.i32(ETCD_KV_VERSION..=ETCD_KV_LEASE);
+        let field = self.pick(FIELDS);
         let range = match self.rng.u8(..4) {
-            0 if field != ETCD_KV_VALUE => self.range(),
+            0 if field != Field::Value => self.range(),
             1 => Range::single(self.key()),
             _ => Range::single(self.known.key.clone()),
         };
         let likely = match field {
-            ETCD_KV_VERSION => self.known.version,
-            ETCD_KV_CREATE_REVISION => self.known.create_revision,
-            ETCD_KV_MOD_REVISION => self.known.mod_revision,
+            Field::Version => self.known.version,
+            Field::CreateRevision => self.known.create_revision,
+            Field::ModRevision => self.known.mod_revision,
             _ => self.pick(LEASES),
         };
         let number = self.pick([likely, likely, likely, likely - 1, likely + 1, 0, 0, i64::MIN, i64::MAX]);
         let value = if self.rng.bool() { self.known.value.clone() } else { self.value() };
-        Compare { range, field, relation: self.rng.i32(ETCD_EQUAL..=ETCD_NOT_EQUAL), number, value }
+        Compare { range, field, relation: self.pick(RELATIONS), number, value }
     }
 
     fn near_a_limit(&mut self) -> Operation {

@@ -1,8 +1,7 @@
-//! `etcd_kv_*` beside Go's `clientv3`. Each client has its own etcd, and both make the same calls. Their answers must be
+//! `Client::kv` beside Go's `clientv3`. Each client has its own etcd, and both make the same calls. Their answers must be
 //! equal field by field, except for [`differences`], and so must the two stores.
 //!
-//! Where Go has no such option (`_set_after_key`, `_set_prev_revision`, `_set_ttl_ms`), its driver does what a Go program
-//! would do instead.
+//! Where Go has no such option (`after_key`, `prev_revision`, `ttl`), its driver does what a Go program would do instead.
 
 mod answer;
 mod differences;
@@ -14,7 +13,7 @@ mod pair;
 use std::collections::BTreeMap;
 use std::io::Write;
 
-use etcd_test_harness::capi::refusal_codes::*;
+use etcd_client::ApiCode;
 
 use crate::run::number;
 use generator::Generator;
@@ -29,16 +28,16 @@ const OPERATIONS_PER_STORE_CHECK: u64 = 250;
 const MAX_REQUEST_BYTES: usize = 128 << 10;
 const MAX_TXN_OPS: usize = 24;
 
-const REFUSALS: [i32; 9] = [
-    ETCD_API_KEY_MISSING,
-    ETCD_API_VALUE_PROVIDED,
-    ETCD_API_LEASE_PROVIDED,
-    ETCD_API_TOO_MANY_OPS,
-    ETCD_API_DUPLICATE_KEY,
-    ETCD_API_REQUEST_TOO_LARGE,
-    ETCD_API_COMPACTED,
-    ETCD_API_FUTURE_REVISION,
-    ETCD_API_LEASE_NOT_FOUND,
+const REFUSALS: [ApiCode; 9] = [
+    ApiCode::KEY_MISSING,
+    ApiCode::VALUE_PROVIDED,
+    ApiCode::LEASE_PROVIDED,
+    ApiCode::TOO_MANY_OPS,
+    ApiCode::DUPLICATE_KEY,
+    ApiCode::REQUEST_TOO_LARGE,
+    ApiCode::COMPACTED,
+    ApiCode::FUTURE_REVISION,
+    ApiCode::LEASE_NOT_FOUND,
 ];
 
 /// Returns how often each kind of answer came, or the first difference.

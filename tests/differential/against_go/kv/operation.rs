@@ -3,6 +3,7 @@
 use std::fmt;
 
 use base64::prelude::{BASE64_STANDARD, Engine};
+use etcd_client::kv::{Relation, SortField};
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
@@ -44,9 +45,10 @@ pub(super) struct Range {
 pub(super) struct Get {
     pub(super) range: Range,
     pub(super) after_key: Option<Bytes>,
-    pub(super) limit: i64,
+    pub(super) limit: usize,
     pub(super) revision: i64,
-    pub(super) sort: Option<i32>,
+    #[serde(serialize_with = "sort_as_number")]
+    pub(super) sort: Option<SortField>,
     pub(super) descending: bool,
     pub(super) serializable: bool,
     pub(super) keys_only: bool,
@@ -61,7 +63,7 @@ pub(super) struct Put {
     pub(super) key: Bytes,
     pub(super) value: Bytes,
     pub(super) lease: Option<i64>,
-    pub(super) ttl_ms: Option<i64>,
+    pub(super) ttl_ms: Option<u64>,
     pub(super) prev_kv: bool,
     pub(super) ignore_value: bool,
     pub(super) ignore_lease: bool,
@@ -86,10 +88,34 @@ pub(super) struct Txn {
 #[derive(Debug, Clone, Serialize)]
 pub(super) struct Compare {
     pub(super) range: Range,
-    pub(super) field: i32,
-    pub(super) relation: i32,
+    #[serde(serialize_with = "field_as_number")]
+    pub(super) field: Field,
+    #[serde(serialize_with = "relation_as_number")]
+    pub(super) relation: Relation,
     pub(super) number: i64,
     pub(super) value: Bytes,
+}
+
+/// What a comparison is about. The numbers are positions in the driver's table.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Field {
+    Version = 1,
+    CreateRevision = 2,
+    ModRevision = 3,
+    Value = 4,
+    Lease = 5,
+}
+
+fn sort_as_number<S: Serializer>(sort: &Option<SortField>, serializer: S) -> Result<S::Ok, S::Error> {
+    sort.map(|field| field as u8).serialize(serializer)
+}
+
+fn field_as_number<S: Serializer>(field: &Field, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_u8(*field as u8)
+}
+
+fn relation_as_number<S: Serializer>(relation: &Relation, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_u8(*relation as u8)
 }
 
 impl Operation {

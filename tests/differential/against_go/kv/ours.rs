@@ -1,75 +1,110 @@
-//! Makes an operation with `etcd_kv_*`.
+//! Makes an operation with our client.
 
-use etcd_test_harness::capi::kv::arguments::ETCD_KV_VALUE;
-use etcd_test_harness::{Kv, KvDelete, KvGet, KvPut, Txn as Builder};
+use etcd_client::kv::{self, DeleteOptions, GetOptions, Kv, PutOptions};
+use etcd_client::{Call, Output};
+use etcd_test_clients::ms;
 
-use super::answer::Answer;
-use super::operation::{Bytes, Compare, Delete, Get, Operation, Put, Txn};
+use super::answer::{Answer, Response};
+use super::operation::{Compare, Delete, Field, Get, Operation, Put, Txn};
 
 pub(super) fn run(kv: Kv<'_>, operation: &Operation, as_future: bool) -> Answer {
-    Answer::from(match operation {
-        Operation::Get(get) if as_future => kv.get_async(&get.range.key, &get_options(get)).finish_kv(),
-        Operation::Get(get) => kv.get_with(&get.range.key, &get_options(get)),
-        Operation::Put(put) if as_future => kv.put_async(&put.key, &put.value, &put_options(put)).finish_kv(),
-        Operation::Put(put) => kv.put_with(&put.key, &put.value, &put_options(put)),
-        Operation::Delete(delete) if as_future => {
-            kv.delete_async(&delete.range.key, &delete_options(delete)).finish_kv()
+    match operation {
+        Operation::Get(get) => answer(kv.get_with(&get.range.key, &get_options(get)), as_future),
+        Operation::Put(put) => answer(kv.put_with(&put.key, &put.value, &put_options(put)), as_future),
+        Operation::Delete(delete) => answer(kv.delete_with(&delete.range.key, &delete_options(delete)), as_future),
+        Operation::Txn(txn) => answer(kv.commit(&build(txn)), as_future),
+        &Operation::Compact { revision, physical } => {
+            let call = if physical { kv.compact_physically(revision) } else { kv.compact(revision) };
+            call.wait().map_or_else(Answer::from, |_| Answer::Done)
         }
-        Operation::Delete(delete) => kv.delete_with(&delete.range.key, &delete_options(delete)),
-        Operation::Txn(txn) if as_future => kv.commit_async(&build(txn)).finish_kv(),
-        Operation::Txn(txn) => kv.commit(&build(txn)),
-        Operation::Compact { revision, physical } => match kv.compact(*revision, *physical) {
-            Ok(()) => return Answer::Done,
-            Err(failure) => Err(failure),
-        },
         Operation::Compare(_) => panic!("a comparison outside a transaction"),
-    })
+    }
 }
 
-fn build(txn: &Txn) -> Builder {
-    let builder = txn.comparisons.iter().chain(&txn.then).fold(Builder::new(), add);
+fn answer<T: Output + Into<Response>>(call: Call<T>, as_future: bool) -> Answer {
+    let result = if as_future { call.start().wait() } else { call.wait() };
+    result.map_or_else(Answer::from, |response| Answer::Response(response.into()))
+}
+
+fn build(txn: &Txn) -> kv::Txn {
+    let builder = txn.comparisons.iter().chain(&txn.then).fold(kv::Txn::new(), add);
     if txn.otherwise.is_empty() { builder } else { txn.otherwise.iter().fold(builder.otherwise(), add) }
 }
 
-fn add(builder: Builder, operation: &Operation) -> Builder {
+fn add(builder: kv::Txn, operation: &Operation) -> kv::Txn {
     match operation {
         Operation::Get(get) => builder.get_with(&get.range.key, &get_options(get)),
         Operation::Put(put) => builder.put_with(&put.key, &put.value, &put_options(put)),
         Operation::Delete(delete) => builder.delete_with(&delete.range.key, &delete_options(delete)),
-        Operation::Txn(txn) => builder.txn(&build(txn)),
-        &Operation::Compare(Compare { ref range, field, relation, number, ref value }) => match &range.end {
-            Some(end) => builder.if_range(&range.key, end, field, relation, number),
-            None if range.from_key => builder.if_range(&range.key, "\0", field, relation, number),
-            None if range.prefix => builder.if_prefix(&range.key, field, relation, number),
-            None if field == ETCD_KV_VALUE => builder.if_value(&range.key, relation, value),
-            None => builder.if_field(&range.key, field, relation, number),
-        },
+        Operation::Txn(txn) => builder.nested(&build(txn)),
+        Operation::Compare(compare) => builder.when(comparison(compare)),
         Operation::Compact { .. } => panic!("a compaction inside a transaction"),
     }
 }
 
-fn get_options(get: &Get) -> KvGet<'_> {
-    KvGet {
-        prefix: get.range.prefix,
-        from_key: get.range.from_key,
-        range_end: get.range.end.as_ref().map(Bytes::as_ref),
-        after_key: get.after_key.as_ref().map(Bytes::as_ref),
-        limit: get.limit,
-        revision: get.revision,
-        sort: get.sort.map(|field| (field, get.descending)),
-        serializable: get.serializable,
-        keys_only: get.keys_only,
-        count_only: get.count_only,
-        mod_revisions: get.mod_revisions,
-        create_revisions: get.create_revisions,
+fn comparison(&Compare { ref range, field, relation, number, ref value }: &Compare) -> kv::Compare {
+    let of_key = match field {
+        Field::Version => kv::Compare::version(&range.key, relation, number),
+        Field::CreateRevision => kv::Compare::create_revision(&range.key, relation, number),
+        Field::ModRevision => kv::Compare::mod_revision(&range.key, relation, number),
+        Field::Value => kv::Compare::value(&range.key, relation, value),
+        Field::Lease => kv::Compare::lease(&range.key, relation, number),
+    };
+    match &range.end {
+        Some(end) => of_key.range_end(end),
+        None if range.from_key => of_key.range_end("\0"),
+        None if range.prefix => of_key.prefix(),
+        None => of_key,
     }
 }
 
-fn put_options(&Put { lease, ttl_ms, prev_kv, ignore_value, ignore_lease, prev_revision, .. }: &Put) -> KvPut {
-    KvPut { lease, ttl_ms, prev_kv, ignore_value, ignore_lease, prev_revision }
+fn get_options(get: &Get) -> GetOptions {
+    let mut options = GetOptions::new()
+        .prefix(get.range.prefix)
+        .from_key(get.range.from_key)
+        .limit(get.limit)
+        .revision(get.revision)
+        .serializable(get.serializable)
+        .keys_only(get.keys_only)
+        .count_only(get.count_only)
+        .mod_revisions(get.mod_revisions.0, get.mod_revisions.1)
+        .create_revisions(get.create_revisions.0, get.create_revisions.1);
+    if let Some(end) = &get.range.end {
+        options = options.range_end(end);
+    }
+    if let Some(key) = &get.after_key {
+        options = options.after_key(key);
+    }
+    match get.sort {
+        Some(field) if get.descending => options.sort_descending(field),
+        Some(field) => options.sort(field),
+        None => options,
+    }
 }
 
-fn delete_options(&Delete { ref range, prev_kv, prev_revision }: &Delete) -> KvDelete<'_> {
-    let range_end = range.end.as_ref().map(Bytes::as_ref);
-    KvDelete { prefix: range.prefix, from_key: range.from_key, range_end, prev_kv, prev_revision }
+fn put_options(put: &Put) -> PutOptions {
+    let mut options =
+        PutOptions::new().prev_kv(put.prev_kv).ignore_value(put.ignore_value).ignore_lease(put.ignore_lease);
+    if let Some(lease) = put.lease {
+        options = options.lease(lease);
+    }
+    if let Some(ttl_ms) = put.ttl_ms {
+        options = options.ttl(ms(ttl_ms));
+    }
+    if let Some(revision) = put.prev_revision {
+        options = options.prev_revision(revision);
+    }
+    options
+}
+
+fn delete_options(delete: &Delete) -> DeleteOptions {
+    let mut options =
+        DeleteOptions::new().prefix(delete.range.prefix).from_key(delete.range.from_key).prev_kv(delete.prev_kv);
+    if let Some(end) = &delete.range.end {
+        options = options.range_end(end);
+    }
+    if let Some(revision) = delete.prev_revision {
+        options = options.prev_revision(revision);
+    }
+    options
 }

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use etcd_test_harness::{Client, Config};
+use etcd_client::Client;
+use etcd_test_clients::{PATIENT, config};
 use etcd_test_support::EtcdServer;
 use serde_json::json;
 
@@ -39,7 +40,10 @@ impl Pair {
     }
 
     pub(super) fn ask_ours(&mut self, call: &Call) -> Answer {
-        let connect = || Config::new(&[self.our_server.endpoint()]).patient().namespace(&call.namespace).build();
+        let connect = || {
+            let config = config(&[self.our_server.endpoint()]).request_timeout(PATIENT).namespace(&call.namespace);
+            Client::new(config).expect("a client")
+        };
         let client = self.clients.entry(call.namespace.clone()).or_insert_with(connect);
         let mut operation = call.operation.clone();
         operation.visit(&mut self.planted_fault);

@@ -3,8 +3,8 @@
 mod cases;
 mod differences;
 
-use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V2;
-use etcd_test_harness::{Client, Config};
+use etcd_client::Client;
+use etcd_test_clients::config_over_v2;
 use etcd_test_support::{Reply, ScriptedServer};
 
 use crate::answer::Answer;
@@ -56,7 +56,7 @@ fn wires(server: &ScriptedServer) -> Vec<Wire> {
 
 /// Go's client knows no other API, and looks for none.
 fn speaking_v2(endpoints: &[String]) -> Client {
-    Config::new(endpoints).protocol(ETCD_PROTOCOL_V2).build()
+    Client::new(config_over_v2(endpoints)).expect("a client")
 }
 
 #[test]
