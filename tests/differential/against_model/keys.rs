@@ -9,7 +9,7 @@ use crate::{operations, seed};
 #[test]
 fn random_operations() {
     assert_alike(|server| {
-        let (client, mut generator) = (server.config().build(), Generator::new(seed()));
+        let (client, mut generator) = (server.client(), Generator::new(seed()));
         for _ in 0..operations() / 4 {
             let operation = match generator.operation() {
                 // A new etcd takes a while to decide on the version of its cluster.

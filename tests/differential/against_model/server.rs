@@ -6,8 +6,8 @@ use std::io::Write;
 use std::time::Duration;
 
 use bytes::Bytes;
-use etcd_test_harness::Config;
-use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
+use etcd_client::{Client, Config, Protocol};
+use etcd_test_clients::{PATIENT, config};
 use etcd_test_simulation::etcd::Version;
 use etcd_test_simulation::etcd::messages::{StatusRequest, StatusResponse};
 use etcd_test_simulation::machine;
@@ -113,10 +113,15 @@ impl<'a> Server<'a> {
     }
 
     pub(crate) fn config(&self) -> Config {
-        match self.kind {
-            Kind::Real(etcd, _) => Config::new(&[etcd.endpoint()]).protocol(ETCD_PROTOCOL_V3).patient(),
-            Kind::Model(world) => world.config().patient(),
-        }
+        let config = match self.kind {
+            Kind::Real(etcd, _) => config(&[etcd.endpoint()]).protocol(Protocol::V3),
+            Kind::Model(world) => world.config(),
+        };
+        config.request_timeout(PATIENT)
+    }
+
+    pub(crate) fn client(&self) -> Client {
+        Client::new(self.config()).expect("a client")
     }
 
     pub(crate) fn connect(&self) -> SendRequest<Bytes> {

@@ -1,10 +1,10 @@
 //! Brings about the faults of a schedule, and heals them.
 
 use std::future::pending;
-use std::rc::{Rc, Weak};
+use std::rc::Rc;
 use std::time::Duration;
 
-use etcd_test_harness::Client;
+use etcd_client::Client;
 
 use crate::etcd::{Cause, Cluster, Command, Etcd, KeyRange, PASSWORD, USER, UserCommand};
 use crate::load::{SERVICES, Shared};
@@ -22,12 +22,12 @@ struct Injection<'a> {
     etcd: &'a Rc<Etcd>,
     /// By the number of the client.
     clients: &'a [Process],
-    handles: &'a [Weak<Client>],
+    handles: &'a [Client],
     ends_at: Option<Duration>,
 }
 
 /// Returns when the fault has healed.
-pub async fn inject(shared: &Shared, clients: &[Process], handles: &[Weak<Client>], fault: Fault) {
+pub async fn inject(shared: &Shared, clients: &[Process], handles: &[Client], fault: Fault) {
     let Fault { at_ms, for_ms, kind } = fault;
     machine::sleep_until(Duration::from_millis(at_ms)).await;
     trace::write(Level::Event, format_args!("FAULT {kind:?}"));
@@ -156,8 +156,7 @@ impl Injection<'_> {
     }
 
     fn set_endpoints(&self, client: usize, endpoints: &[String]) {
-        let handle = self.handles[client].upgrade().expect("an open client");
-        self.clients[client].enter(|| handle.set_endpoints(endpoints)).expect("valid endpoints");
+        self.clients[client].enter(|| self.handles[client].set_endpoints(endpoints)).expect("valid endpoints");
     }
 
     async fn kill(&self, member: usize) {

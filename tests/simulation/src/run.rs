@@ -4,8 +4,8 @@ use std::panic::{self, AssertUnwindSafe};
 use std::rc::Rc;
 use std::time::Duration;
 
-use etcd_test_harness::capi::status::ETCD_OK;
-use etcd_test_harness::{Client, Session};
+use etcd_client::Client;
+use etcd_client::coordination::Session;
 
 use crate::etcd::Command;
 use crate::faults;
@@ -20,7 +20,7 @@ use crate::world::{self, World};
 
 /// As many as any schedule names.
 const MAX_CLIENTS: usize = 4;
-const CLOSE_TIMEOUT_MS: i64 = 5000;
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub struct Report {
     pub verdict: Verdict,
@@ -87,15 +87,15 @@ fn conduct(shared: &Rc<Shared>) {
 }
 
 /// Starts the faults, the checks that run beside them, and the loads, whose threads it returns.
-fn start(shared: &Rc<Shared>, processes: &[Process], clients: &[Rc<Client>]) -> Vec<Thread<()>> {
+fn start(shared: &Rc<Shared>, processes: &[Process], clients: &[Client]) -> Vec<Thread<()>> {
     // These clients know their cluster before the first fault. `Work::Newcomers` has those that do not.
     for number in shared.schedule.clients() {
         let client = clients[number].clone();
-        processes[number].spawn_thread(move || drop(client.kv().delete("first")));
+        processes[number].spawn_thread(move || drop(client.kv().delete("first").wait()));
     }
     for &fault in &shared.schedule.faults {
         let (shared, processes) = (shared.clone(), processes.to_vec());
-        let handles: Vec<_> = clients.iter().map(Rc::downgrade).collect();
+        let handles = clients.to_vec();
         machine::spawn(async move { faults::inject(&shared, &processes, &handles, fault).await });
     }
     let observed = shared.clone();
@@ -114,15 +114,15 @@ fn start(shared: &Rc<Shared>, processes: &[Process], clients: &[Rc<Client>]) -> 
 }
 
 /// Closing a client revokes the leases of its sessions.
-fn close(shared: &Shared, processes: &[Process], clients: Vec<Rc<Client>>) {
+fn close(shared: &Shared, processes: &[Process], clients: Vec<Client>) {
     let Shared { judge, trouble, world, .. } = shared;
-    let lease_if_held = |session: &Rc<Session>| (session.status() == ETCD_OK).then(|| session.lease());
+    let lease_if_held = |session: &Rc<Session>| session.check().is_ok().then(|| session.lease());
     let held: Vec<_> = shared.sessions.borrow().iter().filter_map(lease_if_held).collect();
     let calm = trouble.calm().filter(|_| !trouble.has_silent_connections());
     let closing = processes.iter().zip(clients);
-    let closing = closing.map(|(process, client)| process.spawn_thread(move || client.close(CLOSE_TIMEOUT_MS)));
+    let closing = closing.map(|(process, client)| process.spawn_thread(move || client.close(CLOSE_TIMEOUT)));
     for thread in closing.collect::<Vec<_>>() {
-        thread.join().unwrap_or_else(|failure| judge.report(Check::NeverReturns, failure.message));
+        thread.join().unwrap_or_else(|failure| judge.report(Check::NeverReturns, failure));
     }
     if trouble.has_stayed(calm) && held.iter().any(|lease| world.etcd.cluster().state.leases.contains_key(lease)) {
         judge.report(Check::Outcome, "a client was closed, and the lease of its session is still there");

@@ -1,12 +1,9 @@
 //! A cluster, what stands in front of it, and clients: all that a test in simulated time needs.
 
-use std::ffi::{CStr, c_char, c_void};
 use std::rc::Rc;
 use std::time::Duration;
 
-use etcd_test_harness::Config;
-use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
-use etcd_test_harness::capi::client::log::{ETCD_LOG_INFO, etcd_config_set_log};
+use etcd_client::{Config, LogLevel, Protocol};
 use serde::{Deserialize, Serialize};
 
 use crate::etcd::{Etcd, PASSWORD, Rules, USER, Version};
@@ -107,18 +104,13 @@ impl World {
     }
 
     pub fn config_for(&self, endpoints: &[String]) -> Config {
-        let config = Config::new(endpoints).proxy(None).protocol(ETCD_PROTOCOL_V3);
+        let config = etcd_test_clients::config(endpoints).protocol(Protocol::V3);
         let config = if self.setup.has_users { config.credentials(USER, PASSWORD) } else { config };
         // At the debug level calls would take another path.
-        // SAFETY: the configuration is alive, and the function uses no user data.
-        let set_log =
-            |config| unsafe { etcd_config_set_log(config, ETCD_LOG_INFO, Some(log), std::ptr::null_mut(), None) };
-        if trace::has_lines() { config.change(set_log) } else { config }
+        if trace::has_lines() { config.log(LogLevel::Info, log) } else { config }
     }
 }
 
-unsafe extern "C" fn log(_: *mut c_void, _: i32, message: *const c_char) {
-    // SAFETY: the library passes a string that lives for the call.
-    let message = unsafe { CStr::from_ptr(message) }.to_string_lossy();
+fn log(_: LogLevel, message: &str) {
     trace::write(Level::Notice, format_args!("{} logs: {message}", seams::current_host()));
 }

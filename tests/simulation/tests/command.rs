@@ -12,7 +12,7 @@ const BUSY: &str = "(
     loads: [
         (client: 0, seed: 1, work: Calls(pause_ms: 900, large_bytes: 3000, limits: Mixed)),
         (client: 0, seed: 2, work: Mirror(keys: Small, renews_ms: None)),
-        (client: 0, seed: 3, work: Watcher(keys: All, start: State, events: All, reader: Callback, resumes_ms: None)),
+        (client: 0, seed: 3, work: Watcher(keys: All, start: State, events: All, reader: Stream, resumes_ms: None)),
         (client: 0, seed: 4, work: Lock(ttl_s: 3, hold_ms: 3000, limits: Default)),
         (client: 0, seed: 5, work: Registration(ttl_s: 3, change_ms: 8000)),
         (client: 1, seed: 6, work: KeysCalls(pause_ms: 900, limits: Mixed)),

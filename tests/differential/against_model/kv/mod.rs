@@ -1,4 +1,4 @@
-//! Random calls of `etcd_kv_*` and `etcd_lease_*`. The former are those of the comparison with Go.
+//! Random calls on key-values and leases. The former are those of the comparison with Go.
 
 #[path = "../../against_go/kv/answer.rs"]
 #[allow(dead_code)]
@@ -13,9 +13,10 @@ mod ours;
 mod ties;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
-use etcd_test_harness::capi::refusal_codes::*;
-use etcd_test_harness::{Client, Failure};
+use etcd_client::lease::LeaseInfo;
+use etcd_client::{ApiCode, Client};
 use fastrand::Rng;
 
 use self::answer::Answer;
@@ -30,35 +31,35 @@ const MAX_TXN_OPS: usize = 128;
 
 const OPERATIONS_PER_STORE_CHECK: u64 = 100;
 /// Longer than a run.
-const HOUR_MS: i64 = 3_600_000;
+const HOUR: Duration = Duration::from_hours(1);
 
-const REFUSALS: [i32; 7] = [
-    ETCD_API_KEY_MISSING,
-    ETCD_API_TOO_MANY_OPS,
-    ETCD_API_DUPLICATE_KEY,
-    ETCD_API_REQUEST_TOO_LARGE,
-    ETCD_API_COMPACTED,
-    ETCD_API_FUTURE_REVISION,
-    ETCD_API_LEASE_NOT_FOUND,
+const REFUSALS: [ApiCode; 7] = [
+    ApiCode::KEY_MISSING,
+    ApiCode::TOO_MANY_OPS,
+    ApiCode::DUPLICATE_KEY,
+    ApiCode::REQUEST_TOO_LARGE,
+    ApiCode::COMPACTED,
+    ApiCode::FUTURE_REVISION,
+    ApiCode::LEASE_NOT_FOUND,
 ];
 
 #[test]
 fn random_operations() {
     assert_alike(|server| {
         let (mut generator, mut random) = (Generator::new(seed()), Rng::with_seed(seed()));
-        let (whole, mut in_namespace) = (server.config().build(), BTreeMap::new());
+        let (whole, mut in_namespace) = (server.client(), BTreeMap::new());
         let mut kinds = BTreeSet::new();
         LEASES.into_iter().for_each(|lease| grant(server, &whole, lease, 24));
         for count in 1..=operations() {
             if let Some(lease) = generator.lease_to_replace() {
-                server.note(("revoke", lease), whole.lease_revoke(None, lease).map_err(refusal));
+                server.note(("revoke", lease), whole.leases().revoke(lease).wait().map_err(Answer::from));
                 grant(server, &whole, lease, 24);
             }
             if random.u8(..10) == 0 {
                 lease_call(server, &whole, &mut random);
             }
             let call = generator.call();
-            let connect = || server.config().namespace(&call.namespace).build();
+            let connect = || Client::new(server.config().namespace(&call.namespace)).expect("a client");
             let client = in_namespace.entry(call.namespace.clone()).or_insert_with(connect);
             let mut answer = ours::run(client.kv(), &call.operation, call.as_future);
             if let Answer::Response(response) = &mut answer {
@@ -80,29 +81,32 @@ fn random_operations() {
 }
 
 fn lease_call(server: &Server, client: &Client, random: &mut Rng) {
+    let leases = client.leases();
     let lease = pick(random, LEASES);
     match random.u8(..10) {
-        0 => server.note(("revoke", lease), client.lease_revoke(None, lease).map_err(refusal)),
-        1..4 => grant(server, client, lease, random.i64(24..48)),
-        4..6 => server.note(("keep alive", lease), client.lease_keep_alive(None, lease).map_err(refusal)),
+        0 => server.note(("revoke", lease), leases.revoke(lease).wait().map_err(Answer::from)),
+        1..4 => grant(server, client, lease, random.u32(24..48)),
+        4..6 => server.note(("keep alive", lease), leases.keep_alive(lease).wait().map_err(Answer::from)),
         6..9 => {
-            let info = client.lease_get(None, lease, random.bool()).map_err(refusal);
-            // The two runs take different times.
-            let in_hours = |left_ms: i64| (left_ms + HOUR_MS / 2) / HOUR_MS;
-            server.note(("get", lease), info.map(|info| (in_hours(info.ttl_ms), info.granted_ttl_ms, info.keys)));
+            let get = if random.bool() { leases.get_with_keys(lease) } else { leases.get(lease) };
+            server.note(("get", lease), get.wait().map(blurred).map_err(Answer::from));
         }
         _ => {
             // The others are those of puts with a TTL, whose ids the server has chosen.
-            let listed = client.lease_list(None).map_err(refusal);
+            let listed = leases.list().wait().map_err(Answer::from);
             server.note("list", listed.map(|listed| LEASES.map(|lease| listed.contains(&lease))));
         }
     }
 }
 
-fn grant(server: &Server, client: &Client, lease: i64, hours: i64) {
-    server.note(("grant", lease), client.lease_grant(None, hours * HOUR_MS, lease).map_err(refusal));
+/// The two runs take different times, and etcd lists the keys in any order.
+fn blurred(mut info: LeaseInfo) -> LeaseInfo {
+    info.ttl = HOUR * info.ttl.div_duration_f64(HOUR).round() as u32;
+    info.keys.sort();
+    info
 }
 
-fn refusal(failure: Failure) -> Answer {
-    Answer::from(Err(failure))
+fn grant(server: &Server, client: &Client, lease: i64, hours: u32) {
+    let granted = client.leases().grant_with_id(HOUR * hours, lease).wait();
+    server.note(("grant", lease), granted.map_err(Answer::from));
 }

@@ -1,6 +1,6 @@
 //! etcd sorts with Go's `sort.Sort`, which is not stable: keys that tie can come in any order.
 
-use etcd_test_harness::capi::kv::arguments::*;
+use etcd_client::kv::SortField;
 
 use super::answer::{Entry, Response};
 use super::operation::{Get, Operation};
@@ -11,11 +11,11 @@ const STABLE_LENGTH: i64 = 12;
 /// Puts ties into the order of their keys, and drops those that a limit may have cut through.
 pub(super) fn settle(operation: &Operation, response: &mut Response) {
     match *operation {
-        Operation::Get(Get { sort: Some(field), .. }) if field != ETCD_KV_KEY && response.count > STABLE_LENGTH => {
+        Operation::Get(Get { sort: Some(field), .. }) if field != SortField::Key && response.count > STABLE_LENGTH => {
             let is_tie = |one: &Entry, other: &Entry| match field {
-                ETCD_KV_VERSION => one.version == other.version,
-                ETCD_KV_CREATE_REVISION => one.create_revision == other.create_revision,
-                ETCD_KV_MOD_REVISION => one.mod_revision == other.mod_revision,
+                SortField::Version => one.version == other.version,
+                SortField::CreateRevision => one.create_revision == other.create_revision,
+                SortField::ModRevision => one.mod_revision == other.mod_revision,
                 _ => one.value == other.value,
             };
             let entries = &mut response.entries;

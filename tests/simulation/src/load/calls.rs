@@ -3,16 +3,15 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use etcd_client::kv::{GetOptions, GetResponse, OpResponse};
+use etcd_client::{ApiCode, Error, Result};
 use etcd_test_checker::Seeded;
 use etcd_test_checker::transactions::{Call, Outcome, Request};
-use etcd_test_harness::capi::refusal_codes::{ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION};
-use etcd_test_harness::capi::status::ETCD_NOT_APPLIED;
-use etcd_test_harness::{Failure, KvGet, KvResponse, KvResult};
 use etcd_test_load::kv_calls::{self, KvCalls};
 use etcd_test_load::kv_requests::Requests;
 
 use super::crowd;
-use super::program::{Limit, Program};
+use super::program::{Limit, Program, blocking};
 use crate::etcd::{Command, KeyRange};
 use crate::properties::watches::{is_state, told_summary};
 use crate::properties::{Check, Exception, calls, fits_any_history, was_replaced};
@@ -38,9 +37,9 @@ pub(super) fn run(program: &Program, pause_ms: u64, large_bytes: usize, limits: 
 
 fn make_call(program: &Program, request: Request, limits: Limits) -> Outcome {
     let (limit, start, is_asynchronous) = (program.limit(limits), calls::now(), program.below(4) == 0);
-    let call = |context: Option<&_>| match program.client.kv_with(context) {
-        kv if is_asynchronous => CALLS.start(kv, &request).finish_kv(),
-        kv => CALLS.run(kv, &request),
+    let call = |context: Option<&_>| match program.client.kv() {
+        kv if is_asynchronous => CALLS.start(kv, context, &request).wait(),
+        kv => CALLS.run(kv, context, &request),
     };
     let result = match request {
         Request::Get { .. } => program.read("get", limit, call),
@@ -69,41 +68,48 @@ pub(super) fn transactions_in_rounds(program: &Program, limits: Limits) {
 
 /// It may be old, but it is the store at its revision.
 fn get_serializable(program: &Program, limit: Limit) {
-    let (prefix, options) = (Keys::Small.prefix(), KvGet { serializable: true, ..KvGet::prefix() });
-    let get = |context: Option<&_>| program.client.kv_with(context).get_with(prefix, &options);
-    let Ok(KvResponse { revision, kvs, .. }) = program.read("serializable get", limit, get) else { return };
+    let prefix = Keys::Small.prefix();
+    let get = program.client.kv().get_with(prefix, &GetOptions::new().prefix(true).serializable(true));
+    let Ok(GetResponse { header, kvs, .. }) = program.read("serializable get", limit, blocking(get)) else { return };
+    let revision = header.revision;
     program.add_bytes(&kvs);
     if !fits_any_history(program.etcd(), |store| is_state(store, &KeyRange::prefix(prefix), revision, &kvs, false)) {
         program.report(Check::Content, format_args!("a get at {revision} has {}", told_summary(&kvs)));
     }
 }
 
-fn record(program: &Program, request: Request, start: u64, result: KvResult) -> Outcome {
-    fn add_bytes(program: &Program, response: &KvResponse) {
-        program.add_bytes(&response.kvs);
-        response.parts.iter().for_each(|part| add_bytes(program, part));
+fn add_bytes(program: &Program, response: &OpResponse) {
+    match response {
+        OpResponse::Get(get) => program.add_bytes(&get.kvs),
+        OpResponse::Put(put) => program.add_bytes(&put.prev_kv),
+        OpResponse::Delete(delete) => program.add_bytes(&delete.prev_kvs),
+        OpResponse::Txn(txn) => txn.responses.iter().for_each(|part| add_bytes(program, part)),
+        other => panic!("an unknown response: {other:?}"),
     }
+}
+
+fn record(program: &Program, request: Request, start: u64, result: Result<OpResponse>) -> Outcome {
     match &result {
         Ok(response) => add_bytes(program, response),
-        Err(failure) => program.add_bytes(failure.kv.as_deref()),
+        Err(failure) => program.add_bytes(&failure.kv()),
     }
     let outcome = kv_calls::outcome(result).unwrap_or_else(|failure| {
         check_lost_history(program, &failure);
-        if failure.outcome == ETCD_NOT_APPLIED { Outcome::NotApplied } else { Outcome::Maybe }
+        if failure.outcome() == etcd_client::Outcome::NotApplied { Outcome::NotApplied } else { Outcome::Maybe }
     });
     program.shared.calls.kv.borrow_mut().push(Call { start, end: calls::now(), request, outcome: outcome.clone() });
     outcome
 }
 
 /// Returns whether the revision of a read is gone.
-fn check_lost_history(program: &Program, failure: &Failure) -> bool {
-    let is_possible = match failure.api_code {
-        ETCD_API_COMPACTED => program.etcd().clusters().iter().any(|cluster| cluster.state.store.compacted > 0),
-        ETCD_API_FUTURE_REVISION => was_replaced(program.etcd()),
+fn check_lost_history(program: &Program, failure: &Error) -> bool {
+    let is_possible = match failure.api_code() {
+        Some(ApiCode::COMPACTED) => program.etcd().clusters().iter().any(|cluster| cluster.state.store.compacted > 0),
+        Some(ApiCode::FUTURE_REVISION) => was_replaced(program.etcd()),
         _ => return false,
     };
     if !is_possible {
-        program.report(Check::UnexplainedError, &failure.message);
+        program.report(Check::UnexplainedError, failure);
     }
     true
 }
@@ -111,9 +117,9 @@ fn check_lost_history(program: &Program, failure: &Failure) -> bool {
 pub(super) fn burst(program: &Program, count: usize) {
     while program.pause(8000) {
         let (request, start) = (Request::Get { keys: 0..1, revision: 0 }, calls::now());
-        let futures: Vec<_> = (0..count).map(|_| CALLS.start(program.client.kv(), &request)).collect();
-        for future in futures {
-            record(program, request.clone(), start, program.call("get", Limit::Default, |_| future.finish_kv()));
+        let running: Vec<_> = (0..count).map(|_| CALLS.start(program.client.kv(), None, &request)).collect();
+        for get in running {
+            record(program, request.clone(), start, program.call("get", Limit::Default, |_| get.wait()));
         }
     }
 }
@@ -126,15 +132,15 @@ pub(super) fn fill(program: &Program, at_ms: u64, keys: usize, bytes: usize) {
     }
 }
 
-pub(super) fn scan(program: &Program, page_len: i64) {
+pub(super) fn scan(program: &Program, page_len: usize) {
     let (range, etcd) = (KeyRange::prefix(Keys::Large.prefix()), program.etcd());
     while program.pause(8000) {
         let (cluster, revision_before) = (etcd.current(), etcd.store().revision);
         let Some(pages) = scan_once(program, page_len) else { continue };
         // Keys are only added, so an empty range was empty before.
-        let revision = pages.first().map_or(revision_before, |page| page.revision);
+        let revision = pages.first().map_or(revision_before, |page| page.header.revision);
         let kvs = || pages.iter().flat_map(|page| &page.kvs);
-        let is_current = revision >= revision_before && pages.iter().all(|page| page.revision == revision);
+        let is_current = revision >= revision_before && pages.iter().all(|page| page.header.revision == revision);
         program.judge().count("scans", 1);
         match is_current && is_state(&etcd.store(), &range, revision, kvs(), false) {
             true => {}
@@ -145,11 +151,12 @@ pub(super) fn scan(program: &Program, page_len: i64) {
 }
 
 /// None if its revision is gone before the last page, or has other keys by then.
-fn scan_once(program: &Program, page_len: i64) -> Option<Vec<KvResponse>> {
-    let scan = program.client.kv().scan(Keys::Large.prefix(), &KvGet::prefix(), page_len).ok()?;
+fn scan_once(program: &Program, page_len: usize) -> Option<Vec<GetResponse>> {
+    let options = GetOptions::new().prefix(true);
+    let mut scan = program.client.kv().scan_in_pages(Keys::Large.prefix(), &options, page_len).ok()?;
     let mut pages = Vec::new();
     loop {
-        match program.call("scan", Limit::Default, |context| scan.next_with(context)) {
+        match program.call("scan", Limit::Default, blocking(scan.next())) {
             Ok(None) => return Some(pages),
             Ok(Some(page)) => {
                 program.add_bytes(&page.kvs);
@@ -157,7 +164,7 @@ fn scan_once(program: &Program, page_len: i64) -> Option<Vec<KvResponse>> {
             }
             Err(failure) if check_lost_history(program, &failure) => return None,
             Err(failure) if program.has_run_out(LOAD_ENDS_AT) => {
-                program.report_late(Check::ScanStuck, &failure.message);
+                program.report_late(Check::ScanStuck, &failure.to_string());
                 return None;
             }
             Err(_) => world::sleep(Duration::from_millis(300)),

@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use etcd_client::keys::{Action, Response, SetOptions, WatchOptions, Watcher};
+use etcd_client::{ApiCode, Context, ErrorKind, Result};
 use etcd_test_checker::{Answer, Call, Operation, Seeded};
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Context, Failure, Response, Set, Watch, Watcher};
+use etcd_test_clients::text;
 use etcd_test_load::keys_calls;
 
-use super::program::{Limit, Program};
+use super::program::{Limit, Program, blocking};
 use crate::etcd::messages::KeyValue;
 use crate::etcd::{KeyRange, Store};
 use crate::properties::watches::{lacks_event, stored_summary};
@@ -19,20 +20,22 @@ use crate::{machine, world};
 /// The directory of the keys whose history is checked, and which the watchers follow.
 pub const DIRECTORY: &str = "/keys";
 
-/// What the header asks for at `etcd_keys_keep_alive`.
+/// What the header asks for at `etcd_keys_keep_alive`, which is `Keys::keep_alive` in C.
 const MIN_ROUND_TRIPS_IN_TTL: u64 = 30;
 
 pub(super) fn run(program: &Program, pause_ms: u64, limits: Limits) {
     let mut random = Seeded::new(program.below(u64::MAX));
     while program.pause_writes(pause_ms) {
-        let (name, client) = (program.new_name(), &program.client);
+        let (name, keys) = (program.new_name(), program.client.keys());
         let result = match program.below(10) {
-            0 => program.call("create in order", Limit::Default, |_| client.create_in_order("/queue", &name, None)),
+            0 => program.call("create in order", Limit::Default, blocking(keys.create_in_order("/queue", &name))),
             1 => {
-                let options = Set { ttl_ms: Some(3000), resend: Some(false), ..Set::default() };
-                program.call("set with a TTL", program.limit(limits), |context| {
-                    client.set_with(context, "/brief", &name, &options)
-                })
+                let options = SetOptions::new().ttl(Duration::from_secs(3)).resend(false);
+                program.call(
+                    "set with a TTL",
+                    program.limit(limits),
+                    blocking(keys.set_with("/brief", &name, &options)),
+                )
             }
             _ => {
                 let key = format!("{DIRECTORY}/{}", program.below(3));
@@ -60,23 +63,21 @@ fn record(program: &Program, key: &str, call: Call, limits: Limits) -> Answer {
 }
 
 pub(super) fn keep_alive(program: &Program, ttl_s: i64) {
-    let (key, client) = (format!("/alive/{}", program.load.seed), &program.client);
-    let options = Set { ttl_ms: Some(1000 * ttl_s), ..Set::default() };
+    let (key, keys) = (format!("/alive/{}", program.load.seed), program.client.keys());
+    let ttl = Duration::from_secs(ttl_s.unsigned_abs());
+    let options = SetOptions::new().ttl(ttl);
     program.shared.effort.borrow_mut().long_lived += 1;
     while program.pause_writes(500) {
-        if program
-            .call("set with a TTL", Limit::Default, |context| client.set_with(context, &key, "here", &options))
-            .is_ok()
-        {
-            let keep = |context: Option<&_>| Err::<(), _>(client.keep_key_alive(context, &key, "here", 1000 * ttl_s));
+        if program.call("set with a TTL", Limit::Default, blocking(keys.set_with(&key, "here", &options))).is_ok() {
+            let keep = blocking(keys.keep_alive(&key, "here", ttl));
             let calm = program.calm();
             let ending = program
                 .call("keys keep_alive", Limit::until_load_ends(), keep)
                 .expect_err("it only ends with an error");
-            if ending.status != ETCD_ERR_CANCELED && program.has_stayed(calm) {
+            if ending.kind() != ErrorKind::Canceled && program.has_stayed(calm) {
                 match 1000 * ttl_s.unsigned_abs() < MIN_ROUND_TRIPS_IN_TTL * program.lasting_round_trip_ms() {
                     true => program.judge().except(Exception::TtlIsTooShortForLink),
-                    false => program.report(Check::NeedlessLoss, format_args!("{key}: {}", ending.message)),
+                    false => program.report(Check::NeedlessLoss, format_args!("{key}: {ending}")),
                 }
             }
         }
@@ -101,45 +102,49 @@ pub(super) fn watch(program: &Program) {
 
 /// A watcher with `resync` must end up with the keys of the store, whatever has replaced its cluster.
 fn keep_a_copy(program: &Program) {
-    let options = Watch { after_index: 1, recursive: true, resync: true, ..Watch::default() };
-    let (watcher, mut copy) = (program.client.watch(DIRECTORY, &options).expect("a watcher"), BTreeMap::new());
+    let options = WatchOptions::new().after_index(1).recursive(true).resync(true);
+    let mut watcher = program.client.keys().watch_with(DIRECTORY, &options).expect("a watcher");
+    let mut copy = BTreeMap::new();
     program.shared.effort.borrow_mut().long_lived += 1;
     while program.is_running() || copy != stored_files(program) {
         if program.has_run_out(LOAD_ENDS_AT) {
             let why = format!("a watcher of the keys API has {copy:?}, and etcd {:?}", stored_files(program));
             return program.report_late(Check::State, &why);
         }
-        let Some(Response { action, node, .. }) = next_event(program, &watcher).and_then(Result::ok) else { continue };
-        match node {
-            node if action == "resync" => {
-                copy = node.into_iter().flat_map(|node| node.children).map(|file| (file.key, file.value)).collect();
+        let Some(Ok(event)) = next_event(program, &mut watcher) else { continue };
+        match event.node() {
+            node if event.action() == Action::Resync => {
+                let files = node.into_iter().flat_map(|node| node.children());
+                copy = files.map(|file| (text(file.key()), text(file.value()))).collect();
             }
-            Some(node) if action.to_lowercase().contains("delete") => _ = copy.remove(&node.key),
-            node => copy.extend(node.map(|node| (node.key, node.value))),
+            Some(node) if is_delete(&event) => _ = copy.remove(&text(node.key())),
+            node => copy.extend(node.map(|node| (text(node.key()), text(node.value())))),
         }
     }
 }
 
+fn is_delete(event: &Response) -> bool {
+    matches!(event.action(), Action::Delete | Action::CompareAndDelete)
+}
+
 fn stored_files(program: &Program) -> BTreeMap<String, String> {
     let (store, range) = (program.etcd().store(), KeyRange::prefix(&format!("{DIRECTORY}/")));
-    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
     let files = store.range(&range, store.revision).filter(|stored| !stored.key.ends_with(b"/"));
     files.map(|file| (text(&file.key), text(&file.value))).collect()
 }
 
 /// None if nothing comes for a second.
-fn next_event(program: &Program, watcher: &Watcher) -> Option<Result<Response, Failure>> {
-    let (calls, limit) = (&program.shared.open_calls, Some(Duration::from_secs(1)));
-    let next = calls.watch(program.judge(), &program.load, "keys next", limit, || watcher.next_within(1000));
-    Some(next).filter(|next| !next.as_ref().is_err_and(|failure| failure.status == ETCD_ERR_DEADLINE_EXCEEDED))
+fn next_event(program: &Program, watcher: &mut Watcher) -> Option<Result<Response>> {
+    let (calls, limit) = (&program.shared.open_calls, Duration::from_secs(1));
+    let next =
+        calls.watch(program.judge(), &program.load, "keys next", Some(limit), || watcher.next().timeout(limit).wait());
+    Some(next).filter(|next| !next.as_ref().is_err_and(|failure| failure.kind() == ErrorKind::DeadlineExceeded))
 }
 
 fn follow_events(program: &Program) {
     let open = |after: i64| {
-        program
-            .client
-            .watch(DIRECTORY, &Watch { after_index: after as u64, recursive: true, ..Watch::default() })
-            .expect("a watcher")
+        let options = WatchOptions::new().after_index(after as u64).recursive(true);
+        program.client.keys().watch_with(DIRECTORY, &options).expect("a watcher")
     };
     let (mut position, mut cluster, mut watcher) = (1, 0, open(1));
     let mut last_event = None;
@@ -149,12 +154,12 @@ fn follow_events(program: &Program) {
             return program.report_late(Check::WatcherBehind, &format!("a watcher of the keys API is at {position}"));
         }
         let asked_at = machine::now();
-        let next = next_event(program, &watcher);
+        let next = next_event(program, &mut watcher);
         let is_replaced = cluster != program.etcd().current();
         let must_notice = is_replaced && lacks_event(&program.etcd().store(), last_event.as_ref());
         match next {
             None if must_notice => {}
-            Some(Err(failure)) if must_notice && failure.is_transient => {}
+            Some(Err(failure)) if must_notice && failure.is_transient() => {}
             Some(Ok(event)) if must_notice => {
                 let change = Some(as_change(&event));
                 let has_both = |store: &Store| ![&last_event, &change].iter().any(|it| lacks_event(store, it.as_ref()));
@@ -176,11 +181,11 @@ fn follow_events(program: &Program) {
                 position = check_event(program, position, &event);
                 last_event = Some(as_change(&event));
             }
-            Some(Err(failure)) if failure.api_code == ETCD_API_EVENT_INDEX_CLEARED => {
+            Some(Err(failure)) if failure.api_code() == Some(ApiCode::EVENT_INDEX_CLEARED) => {
                 if program.etcd().store().compacted <= position {
-                    program.report(Check::FalseLoss, format_args!("at {position}: {}", failure.message));
+                    program.report(Check::FalseLoss, format_args!("at {position}: {failure}"));
                 }
-                position = failure.api_index as i64;
+                position = failure.api_index().unwrap_or(0) as i64;
                 watcher = open(position);
                 last_event = None;
                 world::sleep(Duration::from_millis(100));
@@ -191,26 +196,26 @@ fn follow_events(program: &Program) {
 }
 
 fn as_change(event: &Response) -> KeyValue {
-    let node = event.node.clone().expect("a node");
+    let node = event.node().expect("a node");
     KeyValue {
-        key: node.key.into(),
-        value: node.value.into(),
-        mod_revision: node.modified_index as i64,
+        key: node.key().to_vec().into(),
+        value: node.value().to_vec().into(),
+        mod_revision: node.modified_index() as i64,
         ..KeyValue::default()
     }
 }
 
 /// Returns the event's index.
 fn check_event(program: &Program, position: i64, event: &Response) -> i64 {
-    let (node, due) = (event.node.as_ref().expect("a node"), due(program, position));
-    let (index, is_delete) = (node.modified_index as i64, event.action.to_lowercase().contains("delete"));
+    let (node, due) = (event.node().expect("a node"), due(program, position));
+    let index = node.modified_index() as i64;
     let is_it = |change: &KeyValue| {
         (&change.key[..], change.mod_revision, &change.value[..], change.version == 0)
-            == (node.key.as_bytes(), index, node.value.as_bytes(), is_delete)
+            == (node.key(), index, node.value(), is_delete(event))
     };
     program.judge().count("events", 1);
     if !due.first().is_some_and(is_it) && index <= program.etcd().cluster().revision_at(LOAD_ENDS_AT) {
-        let (told, stored) = (format!("{} {}@{index}", event.action, node.key), stored_summary(&due));
+        let (told, stored) = (format!("{} {}@{index}", event.action_name(), text(node.key())), stored_summary(&due));
         program.report(Check::Events, format_args!("after {position} the keys API has {told}, and etcd {stored}"));
     }
     index

@@ -3,10 +3,11 @@
 use std::rc::Rc;
 use std::time::Duration;
 
-use etcd_test_harness::{KvGet, Mirror};
+use etcd_client::coordination::Mirror;
+use etcd_client::kv::GetOptions;
 
 use super::crowd;
-use super::program::{Limit, NOTICE_TIME, Program};
+use super::program::{Limit, NOTICE_TIME, Program, blocking};
 use crate::etcd::{Command, KeyRange};
 use crate::machine;
 use crate::properties::mirrors::Sample;
@@ -14,8 +15,8 @@ use crate::properties::watches::told_summary;
 use crate::properties::{Check, Exception, was_replaced};
 use crate::schedule::{Keys, LOAD_ENDS_AT, Limits};
 
-/// The header promises an age below this while a mirror is connected.
-const MAX_AGE_MS: i64 = 5000;
+/// The setting `max_mirror_age` promises an age below this while a mirror is connected.
+const MAX_AGE: Duration = Duration::from_secs(5);
 
 /// How long a mirror may stay old after its first state of a cluster, while nothing is wrong.
 const MAX_CATCHING_UP: Duration = Duration::from_secs(20);
@@ -30,7 +31,7 @@ struct Mirrored<'a> {
 pub(super) fn run(program: &Program, keys: Keys, renews_ms: Option<u64>) {
     program.shared.effort.borrow_mut().long_lived += 1;
     let pause_ms = if keys == Keys::Small { 400 } else { 1500 };
-    while let Ok(mirror) = program.client.kv().mirror(keys.prefix()) {
+    while let Ok(mirror) = program.client.mirror(keys.prefix()) {
         let mirrored = Mirrored::new(program, keys, &mirror);
         let renews_at = renews_ms.map(|ms| machine::now() + Duration::from_millis(program.below(2 * ms)));
         // The first state of each cluster is as old as its download has taken.
@@ -39,28 +40,31 @@ pub(super) fn run(program: &Program, keys: Keys, renews_ms: Option<u64>) {
         let mut first_state = None;
         while program.pause(pause_ms) && renews_at.is_none_or(|at| machine::now() < at) {
             mirrored.check_age();
-            let age_ms = mirrored.mirror.age_ms();
-            first_state = first_state.or((age_ms >= 0).then(|| (machine::now(), age_ms)));
+            let age = mirrored.mirror.age();
+            first_state = first_state.or(age.map(|age| (machine::now(), age)));
             if cluster != program.etcd().current() {
                 (cluster, replaced_at) = (program.etcd().current(), machine::now());
                 (has_caught_up, catching_up.1) = (false, None);
             }
-            if age_ms < 0 || !program.has_stayed(catching_up.1) {
+            if age.is_none() || !program.has_stayed(catching_up.1) {
                 catching_up = (machine::now(), program.calm());
             }
-            let cluster_age_ms = (machine::now() - replaced_at).as_millis() as i64;
-            has_caught_up |= (0..cluster_age_ms.min(MAX_AGE_MS / 2)).contains(&age_ms)
+            let cluster_age = machine::now() - replaced_at;
+            has_caught_up |= age.is_some_and(|age| age < cluster_age.min(MAX_AGE / 2))
                 || machine::now() > catching_up.0 + MAX_CATCHING_UP;
             // A stream that has lost only its requests is left when its events pause, however late that is.
-            let max_age_ms = if program.trouble().has_silent_connections() { 2 * MAX_AGE_MS } else { MAX_AGE_MS };
+            let max_age = if program.trouble().has_silent_connections() { 2 * MAX_AGE } else { MAX_AGE };
             // The reads that were planned for a faster link come late once: docs/guide/mirror.md.
-            let round_trip = program.trouble().new_round_trip(Duration::from_millis(MAX_AGE_MS as u64));
+            let round_trip = program.trouble().new_round_trip(MAX_AGE);
             // The time that the first state took comes on top, until a later read has confirmed it.
-            let unconfirmed =
-                first_state.filter(|(seen_at, _)| age_ms > (machine::now() - *seen_at).as_millis() as i64);
-            let max_age_ms = max_age_ms + 3 * round_trip.as_millis() as i64 + unconfirmed.map_or(0, |(_, ms)| ms);
-            if has_caught_up && program.calm().is_some() && age_ms >= max_age_ms {
-                let why = format!("that of {keys:?} is {age_ms} ms old while nothing is wrong");
+            let unconfirmed = first_state.filter(|(seen_at, _)| age > Some(machine::now() - *seen_at));
+            let max_age = max_age + 3 * round_trip + unconfirmed.map_or(Duration::ZERO, |(_, first_age)| first_age);
+            if let Some(age) = age
+                && has_caught_up
+                && program.calm().is_some()
+                && age >= max_age
+            {
+                let why = format!("that of {keys:?} is {} ms old while nothing is wrong", age.as_millis());
                 program.report_late(Check::MirrorBehind, &why);
             }
             mirrored.wait_now_and_then();
@@ -75,7 +79,7 @@ pub(super) fn run(program: &Program, keys: Keys, renews_ms: Option<u64>) {
 
 pub(super) fn run_crowd(program: &Program, threads: u64, limits: Limits) {
     program.shared.effort.borrow_mut().long_lived += 1;
-    let Ok(mirror) = program.client.kv().mirror(Keys::Small.prefix()).map(Rc::new) else { return };
+    let Ok(mirror) = program.client.mirror(Keys::Small.prefix()).map(Rc::new) else { return };
     let shared = mirror.clone();
     crowd::run(program, threads, move |member| {
         let mirrored = Mirrored::new(member, Keys::Small, &shared);
@@ -111,18 +115,20 @@ impl<'a> Mirrored<'a> {
     fn sample(&self) -> Option<Sample<'_>> {
         // Copying the large values would take most of a run's time.
         let keys_only = self.keys != Keys::Small;
-        let response = self.mirror.get_with(self.keys.prefix(), &KvGet { keys_only, ..KvGet::prefix() }).ok()?;
+        let options = GetOptions::new().prefix(true).keys_only(keys_only);
+        let response = self.mirror.get_with(self.keys.prefix(), &options).ok()?;
         self.program.judge().count("reads of mirrors", 1);
         Some(Sample { range: &self.range, keys_only, response })
             .filter(|sample| sample.check_content(self.program.etcd(), self.program.judge()))
     }
 
     fn check_age(&self) -> Option<Sample<'_>> {
-        let (sample, age_ms) = (self.sample()?, self.mirror.age_ms());
-        // The age is rounded down.
-        let current_at = machine::now().saturating_sub(Duration::from_millis(age_ms as u64 + 1));
+        let sample = self.sample()?;
+        let age = self.mirror.age().expect("the age of a state");
+        // More can be written in the same instant in which the mirror was current.
+        let current_at = machine::now().saturating_sub(age + Duration::from_nanos(1));
         if !sample.was_current_at(self.program.etcd(), current_at) {
-            self.report(Check::MirrorAge, &sample, &format!("an age of {age_ms} ms"), current_at);
+            self.report(Check::MirrorAge, &sample, &format!("an age of {age:?}"), current_at);
         }
         Some(sample)
     }
@@ -134,7 +140,7 @@ impl<'a> Mirrored<'a> {
             0 => return self.read_current(limit),
             // A revision does not name its cluster, so the mirror must have had the time to notice a new one.
             1 if !was_replaced(program.etcd()) || program.calm().is_some() => {
-                program.call("wait", limit, |context| self.mirror.wait(context, wanted))
+                program.call("wait", limit, blocking(self.mirror.wait_for(wanted)))
             }
             2 => return self.wait_for_change(),
             _ => return,
@@ -142,7 +148,7 @@ impl<'a> Mirrored<'a> {
         if let Some(sample) = result.ok().and_then(|()| self.sample())
             && !sample.was_current_at(program.etcd(), asked_at)
             // More can be written in the same instant in which a revision is chosen.
-            && sample.response.revision < wanted
+            && sample.response.header.revision < wanted
         {
             self.report(Check::MirrorWait, &sample, "a wait", asked_at);
         }
@@ -151,7 +157,7 @@ impl<'a> Mirrored<'a> {
     /// The read is linearizable: it is a state of the store, and lacks nothing that was committed before the call.
     fn read_current(&self, limit: Limit) {
         let (program, asked_at) = (self.program, machine::now());
-        let result = program.call("wait(-1)", limit, |context| self.mirror.wait(context, -1));
+        let result = program.call("mirror sync", limit, blocking(self.mirror.sync()));
         let Some(sample) = result.ok().and_then(|()| self.sample()) else { return };
         program.judge().count("current reads of mirrors", 1);
         if !sample.was_current_at(program.etcd(), asked_at) {
@@ -160,8 +166,8 @@ impl<'a> Mirrored<'a> {
     }
 
     fn wait_for_change(&self) {
-        let (program, known, calm) = (self.program, self.mirror.revision(), self.program.calm());
-        let result = program.call("changed", Limit::Deadline(3000), |context| self.mirror.changed(context, known));
+        let (program, known, calm) = (self.program, self.mirror.revision().unwrap_or(0), self.program.calm());
+        let result = program.call("changed", Limit::Deadline(3000), blocking(self.mirror.changed(known)));
         let cluster = program.etcd().cluster();
         let earlier =
             cluster.state.store.changes(known, cluster.revision_at(machine::now().saturating_sub(NOTICE_TIME)));
@@ -175,12 +181,11 @@ impl<'a> Mirrored<'a> {
     }
 
     fn report(&self, check: Check, sample: &Sample<'_>, claim: &str, at: Duration) {
-        if self.program.trouble().has_silent_connections()
-            && sample.is_of_former_cluster(self.program.etcd(), Duration::from_millis(MAX_AGE_MS as u64))
+        if self.program.trouble().has_silent_connections() && sample.is_of_former_cluster(self.program.etcd(), MAX_AGE)
         {
             return self.program.judge().except(Exception::RevisionsLookAlike);
         }
-        let (revision, due) = (sample.response.revision, self.program.etcd().cluster().revision_at(at));
+        let (revision, due) = (sample.response.header.revision, self.program.etcd().cluster().revision_at(at));
         let detail = format_args!(
             "after {claim}, {} is at {revision}; etcd had {due} at {:.3}",
             self.program.host(),
@@ -191,14 +196,13 @@ impl<'a> Mirrored<'a> {
 
     /// Wrong content has been reported as such.
     fn has_recovered(&self) -> Result<(), String> {
-        let age_ms = self.mirror.age_ms();
+        let Some(age) = self.mirror.age() else { return Err("it has no state".to_owned()) };
         let is_current =
-            |sample: &Sample<'_>| age_ms < MAX_AGE_MS && sample.was_current_at(self.program.etcd(), LOAD_ENDS_AT);
+            |sample: &Sample<'_>| age < MAX_AGE && sample.was_current_at(self.program.etcd(), LOAD_ENDS_AT);
         match self.check_age() {
-            None if age_ms < 0 => Err("it has no state".to_owned()),
             Some(sample) if !is_current(&sample) => Err(format!(
-                "at {} it has {}, and an age of {age_ms} ms",
-                sample.response.revision,
+                "at {} it has {}, and an age of {age:?}",
+                sample.response.header.revision,
                 told_summary(&sample.response.kvs)
             )),
             _ => Ok(()),

@@ -1,4 +1,4 @@
-//! The programs that use the clients. Each is a simulated thread that calls the C API, and has what it is told checked.
+//! The programs that use the clients. Each is a simulated thread that calls the library, and has what it is told checked.
 //!
 //! Start reading at `program.rs`, which makes and checks a call. The other files have the kinds of `Work`.
 
@@ -16,11 +16,9 @@ mod shared_keys;
 mod updates;
 mod watcher;
 
-use etcd_test_harness::{Kv, KvResult};
-
 pub use self::keys::DIRECTORY;
-use self::program::Limit;
 pub use self::program::Program;
+use self::program::{Limit, blocking};
 pub use self::registration::SERVICES;
 pub use self::shared::{RECOVERY, Shared};
 use crate::properties::Check;
@@ -63,10 +61,10 @@ impl Program {
             Work::SharedKeysWatcher { is_tenant } => shared_keys::watch(self, is_tenant),
         }
         self.eventually(Check::CallsFail, || {
-            let kv =
-                |name, call: &dyn Fn(Kv<'_>) -> KvResult| self.call(name, Limit::Default, |_| call(self.client.kv()));
-            let result = kv("put", &|kv| kv.put("recovered", "")).and_then(|_| kv("get", &|kv| kv.get("recovered")));
-            result.map(drop).map_err(|failure| failure.message)
+            let kv = self.client.kv();
+            let put = self.call("put", Limit::Default, blocking(kv.put("recovered", "")));
+            let got = put.and_then(|_| self.call("get", Limit::Default, blocking(kv.get("recovered"))));
+            got.map(drop).map_err(|failure| failure.to_string())
         });
     }
 }

@@ -3,7 +3,9 @@
 use std::rc::Rc;
 use std::time::Duration;
 
-use super::program::{Limit, Program};
+use etcd_client::coordination::LockOptions;
+
+use super::program::{Limit, Program, blocking};
 use crate::machine;
 use crate::properties::Exception;
 use crate::properties::holders::{Asked, LOCK_NAME};
@@ -24,15 +26,14 @@ pub(super) fn run(program: &Program) {
         shared.effort.borrow_mut().calls += CALLS_FOR_START;
         shared.effort.borrow_mut().new_clients += 1;
         let (client, value) = (shared.new_client(program.load.client), program.new_name());
-        let put = program.write("put", Limit::Default, |context| client.kv_with(context).put("new/key", &value));
+        let put = program.write("put", Limit::Default, blocking(client.kv().put("new/key", &value)));
         shared.calls.add_kv_write(&value, &put, program.has_receipts());
         let asked = Asked::now(program.etcd());
-        if let Ok(lock) =
-            program.call("try_lock", Limit::Default, |context| client.try_lock(context, LOCK_NAME, "", 3000))
-        {
+        let options = LockOptions::new().no_wait(true).ttl(Duration::from_secs(3));
+        if let Ok(lock) = program.call("try_lock", Limit::Default, blocking(client.lock_with(LOCK_NAME, &options))) {
             shared.holders.add_lock(program.etcd(), program.judge(), program.host(), &Rc::new(lock), asked);
         }
-        _ = client.close(1000);
+        _ = client.close(Duration::from_secs(1));
     }
 }
 

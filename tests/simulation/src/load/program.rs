@@ -5,9 +5,9 @@ use std::fmt::Display;
 use std::rc::Rc;
 use std::time::Duration;
 
-use etcd_test_harness::capi::refusal_codes::{ETCD_API_AUTH_FAILED, ETCD_API_INVALID_AUTH_TOKEN};
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Context, Failure, KeyValue};
+use etcd_client::kv::KeyValue;
+use etcd_client::{ApiCode, Call, Client, Context, Error, ErrorKind, Outcome, Output, Result};
+use etcd_test_load::within;
 
 use super::shared::Shared;
 use crate::etcd::Etcd;
@@ -36,10 +36,10 @@ const LOCK_CALLS: [&str; 7] = ["acquire", "lock", "try", "try_lock", "release", 
 /// The context of one call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Limit {
-    /// NULL, for a call to which that means the request timeout.
+    /// None, for a call to which that means the request timeout.
     Default,
-    /// NULL, for a call to which that means no limit.
-    Null,
+    /// None, for a call to which that means no limit.
+    NoContext,
     NoDeadline,
     Deadline(u64),
     CancelAfter(u64),
@@ -49,14 +49,14 @@ impl Limit {
     fn time(self) -> Option<Duration> {
         match self {
             Limit::Default => Some(REQUEST_TIMEOUT),
-            Limit::Null | Limit::NoDeadline => None,
+            Limit::NoContext | Limit::NoDeadline => None,
             Limit::Deadline(ms) | Limit::CancelAfter(ms) => Some(Duration::from_millis(ms)),
         }
     }
 
     /// The same, for a call that may take any length of time.
     pub(super) fn for_waiting(self) -> Limit {
-        if matches!(self, Limit::Default | Limit::NoDeadline) { Limit::Null } else { self }
+        if matches!(self, Limit::Default | Limit::NoDeadline) { Limit::NoContext } else { self }
     }
 
     /// A cancellation at the end of the load.
@@ -68,13 +68,13 @@ impl Limit {
 pub struct Program {
     pub(super) shared: Rc<Shared>,
     pub(super) load: Load,
-    pub(super) client: Rc<Client>,
+    pub(super) client: Client,
     random: RefCell<fastrand::Rng>,
     names: Cell<u64>,
 }
 
 impl Program {
-    pub fn new(shared: Rc<Shared>, load: Load, client: Rc<Client>) -> Program {
+    pub fn new(shared: Rc<Shared>, load: Load, client: Client) -> Program {
         let random = RefCell::new(fastrand::Rng::with_seed(shared.schedule.seed << 8 ^ load.seed).fork());
         Program { shared, load, client, random, names: Cell::new(0) }
     }
@@ -166,12 +166,12 @@ impl Program {
         &self,
         name: &'static str,
         limit: Limit,
-        call: impl FnOnce(Option<&Context>) -> Result<T, Failure>,
-    ) -> Result<T, Failure> {
+        call: impl FnOnce(Option<&Context>) -> Result<T>,
+    ) -> Result<T> {
         let context = match limit {
-            Limit::Default | Limit::Null => None,
+            Limit::Default | Limit::NoContext => None,
             Limit::NoDeadline => Some(Rc::new(Context::new())),
-            Limit::Deadline(ms) => Some(Rc::new(Context::with_timeout_ms(ms as i64))),
+            Limit::Deadline(ms) => Some(Rc::new(Context::with_timeout(Duration::from_millis(ms)))),
             Limit::CancelAfter(ms) => Some(cancelled_after(ms)),
         };
         let time = limit.time();
@@ -189,9 +189,11 @@ impl Program {
         shared.effort.borrow_mut().calls += 1;
         match &result {
             Ok(_) => trace::write(Level::Detail, format_args!("{host}: {name} succeeds after {ms} ms")),
-            Err(Failure { status, message, outcome, .. }) => {
-                let is_impatient = time.is_some_and(|time| time < REQUEST_TIMEOUT) || *status == ETCD_ERR_CANCELED;
-                let is_failure = (ETCD_ERR_DEADLINE_EXCEEDED..ETCD_ERR_API).contains(status) && !is_impatient;
+            Err(failure) => {
+                let kind = failure.kind();
+                let message = failure.to_string();
+                let is_impatient = time.is_some_and(|time| time < REQUEST_TIMEOUT) || kind == ErrorKind::Canceled;
+                let is_failure = (kind == ErrorKind::DeadlineExceeded || failure.is_unreachable()) && !is_impatient;
                 let level = if is_failure { Level::Notice } else { Level::Detail };
                 // A wait for a lock can use up the long deadline.
                 let is_excused = limit == Limit::Deadline(LONG_DEADLINE_MS) || self.trouble().has_silent_connections();
@@ -207,15 +209,19 @@ impl Program {
                     self.report(Check::NeedlessFailure, format_args!("{name}: {message}"));
                 } else if is_failure
                     && is_judged
-                    && !(matches!(name, "acquire" | "lock") && *status == ETCD_ERR_DEADLINE_EXCEEDED)
+                    && !(matches!(name, "acquire" | "lock") && kind == ErrorKind::DeadlineExceeded)
                 {
                     // `write` judges the doubt of a write with a receipt.
-                    match *outcome == ETCD_MAYBE_APPLIED && !LOCK_CALLS.contains(&name) {
+                    match failure.outcome() == Outcome::MaybeApplied && !LOCK_CALLS.contains(&name) {
                         true => self.judge().except(Exception::WriteWasInFlight),
                         false => self.report(Check::Unavailable, format_args!("{name}: {message}")),
                     }
                 }
-                let outcome = ["", " (maybe applied)", " (applied)"][*outcome as usize];
+                let outcome = match failure.outcome() {
+                    Outcome::NotApplied => "",
+                    Outcome::MaybeApplied => " (maybe applied)",
+                    Outcome::Applied => " (applied)",
+                };
                 trace::write(level, format_args!("{host}: {name} ({limit:?}) fails after {ms} ms{outcome}: {message}"));
             }
         }
@@ -232,12 +238,13 @@ impl Program {
         &self,
         name: &'static str,
         limit: Limit,
-        call: impl FnOnce(Option<&Context>) -> Result<T, Failure>,
-    ) -> Result<T, Failure> {
+        call: impl FnOnce(Option<&Context>) -> Result<T>,
+    ) -> Result<T> {
         self.call(name, limit, call).inspect_err(|failure| {
-            let is_used_up = limit == Limit::Deadline(LONG_DEADLINE_MS) && failure.status == ETCD_ERR_DEADLINE_EXCEEDED;
+            let is_used_up =
+                limit == Limit::Deadline(LONG_DEADLINE_MS) && failure.kind() == ErrorKind::DeadlineExceeded;
             if is_used_up && self.calm().is_some() {
-                self.report(Check::ReadTimesOut, format_args!("{name}: {}", failure.message));
+                self.report(Check::ReadTimesOut, format_args!("{name}: {failure}"));
             }
         })
     }
@@ -247,13 +254,15 @@ impl Program {
         &self,
         name: &'static str,
         limit: Limit,
-        call: impl FnOnce(Option<&Context>) -> Result<T, Failure>,
-    ) -> Result<T, Failure> {
+        call: impl FnOnce(Option<&Context>) -> Result<T>,
+    ) -> Result<T> {
         let (began, client) = (machine::now(), self.load.client);
         let result = self.call(name, limit, call);
         if self.shared.schedule.settings.has_receipts(client) {
             self.judge().count("writes with receipts", 1);
-            if let Err(failure @ Failure { outcome: ETCD_MAYBE_APPLIED, .. }) = &result {
+            if let Err(failure) = &result
+                && failure.outcome() == Outcome::MaybeApplied
+            {
                 receipts::check_doubt(&self.shared, client, began, limit.time(), failure);
             }
         }
@@ -271,33 +280,37 @@ impl Program {
     }
 
     /// `earlier_expiries` counts the expiries of tokens before the call began.
-    pub(super) fn check_failure(&self, name: &str, failure: &Failure, began: Duration, earlier_expiries: usize) {
+    pub(super) fn check_failure(&self, name: &str, failure: &Error, began: Duration, earlier_expiries: usize) {
         let has_wrong_password = || {
             self.shared.password_was_wrong_until.get().is_some_and(|until| began.saturating_sub(REFUSAL_LASTS) <= until)
         };
         let expiries = self.etcd().token_expiries.get();
-        let is_explained = match (failure.status, failure.api_code) {
-            (_, ETCD_API_INVALID_AUTH_TOKEN) if expiries > earlier_expiries.max(2) && self.calm().is_none() => {
+        let is_conflict = matches!(failure.kind(), ErrorKind::Condition | ErrorKind::Locked | ErrorKind::LeaseLost);
+        let is_explained = match (failure.kind(), failure.api_code()) {
+            (_, Some(ApiCode::INVALID_AUTH_TOKEN)) if expiries > earlier_expiries.max(2) && self.calm().is_none() => {
                 self.judge().except(Exception::TokenHasExpiredThrice);
                 true
             }
-            (ETCD_ERR_INVALID_RESPONSE, _)
+            (ErrorKind::InvalidResponse, _)
                 if ["status", "defragment", "snapshot"].contains(&name)
                     && self.shared.schedule.setup.has_users
                     && self.etcd().clusters().len() > 1
-                    && failure.message.contains("a member or a redirect names this address") =>
+                    && failure.to_string().contains("a member or a redirect names this address") =>
             {
                 self.judge().except(Exception::NamedServerIsOfAnotherCluster);
                 true
             }
-            (_, ETCD_API_AUTH_FAILED | ETCD_API_INVALID_AUTH_TOKEN | ETCD_API_UNAUTHORIZED) => has_wrong_password(),
-            (ETCD_ERR_CANCELED..=ETCD_ERR_MEMBERS | ETCD_ERR_CONDITION..=ETCD_ERR_LEASE_LOST, _) => true,
-            _ => self.shared.is_over.get(),
+            (_, Some(ApiCode::AUTH_FAILED | ApiCode::INVALID_AUTH_TOKEN | ApiCode::UNAUTHORIZED)) => {
+                has_wrong_password()
+            }
+            (ErrorKind::Canceled | ErrorKind::DeadlineExceeded, _) => true,
+            (ErrorKind::Api | ErrorKind::Auth | ErrorKind::Members, _) => true,
+            _ => failure.is_unreachable() || is_conflict || self.shared.is_over.get(),
         };
         if !is_explained {
-            self.report(Check::UnexplainedError, format_args!("{name}: {}", failure.message));
+            self.report(Check::UnexplainedError, format_args!("{name}: {failure}"));
         }
-        self.shared.effort.borrow_mut().failed_calls += u64::from(failure.status < ETCD_ERR_CONDITION);
+        self.shared.effort.borrow_mut().failed_calls += u64::from(!is_conflict);
     }
 
     pub(super) fn report(&self, check: Check, detail: impl Display) {
@@ -313,7 +326,7 @@ impl Program {
 
     /// Records keys and values that the program has sent or received.
     pub(super) fn add_bytes<'a>(&self, kvs: impl IntoIterator<Item = &'a KeyValue>) {
-        let bytes: usize = kvs.into_iter().map(|kv| kv.key.len() + kv.value.len() + size_of::<[i64; 4]>()).sum();
+        let bytes: usize = kvs.into_iter().map(|kv| kv.key().len() + kv.value().len() + size_of::<[i64; 4]>()).sum();
         self.shared.effort.borrow_mut().bytes += bytes as u64;
     }
 
@@ -344,12 +357,17 @@ impl Program {
     }
 }
 
+/// Makes the call for `Program::call`, and blocks until it ends.
+pub(super) fn blocking<T: Output>(call: Call<T>) -> impl FnOnce(Option<&Context>) -> Result<T> {
+    move |context| within(context, call).wait()
+}
+
 fn cancelled_after(ms: u64) -> Rc<Context> {
     let context = Rc::new(Context::new());
-    let (unless_freed, timer) = (Rc::downgrade(&context), machine::sleep(Duration::from_millis(ms)));
+    let (unless_dropped, timer) = (Rc::downgrade(&context), machine::sleep(Duration::from_millis(ms)));
     machine::spawn(async move {
         timer.await;
-        unless_freed.upgrade().inspect(|context| context.cancel());
+        unless_dropped.upgrade().inspect(|context| context.cancel());
     });
     context
 }

@@ -1,8 +1,8 @@
 //! A registration whose value changes.
 
-use etcd_test_harness::capi::status::ETCD_OK;
+use std::time::Duration;
 
-use super::program::{Limit, Program};
+use super::program::{Limit, Program, blocking};
 use crate::properties::Check;
 
 /// The prefix of the registrations' keys.
@@ -10,7 +10,8 @@ pub const SERVICES: &str = "services/";
 
 pub(super) fn run(program: &Program, ttl_s: i64, change_ms: u64) {
     let (key, mut value) = (format!("{SERVICES}{}", program.load.seed), program.new_name());
-    let registration = program.client.register(&key, &value, 1000 * ttl_s).expect("a registration");
+    let ttl = Duration::from_secs(ttl_s.unsigned_abs());
+    let registration = program.client.register(&key, &value, ttl).expect("a registration");
     program.shared.effort.borrow_mut().long_lived += 1;
     let store_has = |wanted: Option<&str>| {
         let store = program.etcd().store();
@@ -24,13 +25,13 @@ pub(super) fn run(program: &Program, ttl_s: i64, change_ms: u64) {
         }
         value = program.new_name();
         program.shared.effort.borrow_mut().calls += 1;
-        if registration.set_value(&value) != ETCD_OK {
+        if registration.set_value(&value).is_err() {
             return program
                 .report_late(Check::RegistrationWrong, "it has ended, though nobody else has written its key");
         }
         if program.below(2) == 0 {
             let cluster = program.etcd().current();
-            if program.call("registration wait", Limit::Default, |context| registration.wait(context)).is_ok() {
+            if program.call("registration wait", Limit::Default, blocking(registration.confirm())).is_ok() {
                 let was_written = program.etcd().store().all_changes().iter().rev().any(|change| change.value == value);
                 program.require_of_store(
                     cluster,
@@ -41,7 +42,7 @@ pub(super) fn run(program: &Program, ttl_s: i64, change_ms: u64) {
         }
     }
     program.eventually(Check::RegistrationWrong, || store_has(Some(&value)));
-    if program.call("registration close", Limit::Default, |context| registration.close(context)).is_ok() {
+    if program.call("registration close", Limit::Default, blocking(registration.close())).is_ok() {
         store_has(None).unwrap_or_else(|why| program.report_late(Check::RegistrationWrong, &why));
     }
     program.eventually(Check::RegistrationWrong, || store_has(None));

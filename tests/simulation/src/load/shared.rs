@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::time::Duration;
 
-use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_SELECT_BALANCED, ETCD_SELECT_NEAREST};
-use etcd_test_harness::{Client, Config, Session};
+use etcd_client::coordination::Session;
+use etcd_client::{Client, Config, Protocol};
 
 use crate::machine::Signal;
 use crate::properties::Judge;
@@ -69,8 +69,8 @@ impl Shared {
         }
     }
 
-    pub fn new_client(&self, number: usize) -> Rc<Client> {
-        Rc::new(self.config(number).build())
+    pub fn new_client(&self, number: usize) -> Client {
+        Client::new(self.config(number)).expect("a client")
     }
 
     /// The clients differ in their settings.
@@ -78,12 +78,12 @@ impl Shared {
         let (world, settings) = (&self.world, self.schedule.settings);
         let mut config = match number {
             // A proxy for gRPC would not tell it that the cluster has no v2.
-            1 if !world.setup.front.is_proxy() => world.config().protocol(ETCD_PROTOCOL_AUTO),
-            2 => world.config().max_response_bytes(4 << 20),
+            1 if !world.setup.front.is_proxy() => world.config().protocol(Protocol::Auto),
+            2 => world.config().set("max_response_bytes", (4 << 20).to_string()),
             _ => world.config(),
         };
         if settings.has_receipts(number) {
-            config = config.receipts("receipts/");
+            config = config.set("receipts", "receipts/");
         }
         if settings.batch_writes {
             config = config.set("batch_writes", "true");
@@ -95,16 +95,16 @@ impl Shared {
             config = config.set("combine_updates", "true");
         }
         if settings.wait_for_ready {
-            config = config.wait_for_ready();
+            config = config.wait_for_ready(true);
         }
         if settings.names_cluster {
-            config = config.cluster_id(world.etcd.cluster().id);
+            config = config.set("cluster_id", format!("{:x}", world.etcd.cluster().id));
         }
         if settings.nearest {
-            config = config.selection_mode(ETCD_SELECT_NEAREST);
+            config = config.set("selection", "nearest");
         }
         if settings.balanced {
-            config = config.selection_mode(ETCD_SELECT_BALANCED);
+            config = config.set("selection", "balanced");
         }
         config
     }

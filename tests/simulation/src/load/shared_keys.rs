@@ -1,11 +1,11 @@
 //! Clients of the keys API that share keys with TTLs, trees and queues.
 
-use std::rc::Rc;
 use std::time::Duration;
 
+use etcd_client::keys::Response;
+use etcd_client::{Client, Result};
 use etcd_test_checker::Seeded;
 use etcd_test_checker::shared_keys::{Call, Request};
-use etcd_test_harness::{Client, Failure, Response};
 use etcd_test_load::shared_keys::{DIRECTORY, Recorder, Role, Stage, Watching, Worker};
 
 use super::program::{Limit, Program};
@@ -46,7 +46,7 @@ impl Stage for Program {
         self.shared.shared_keys.add(self.etcd(), call);
     }
 
-    fn carry_out(&self, call: &dyn Fn() -> Result<Response, Failure>) -> Result<Response, Failure> {
+    fn carry_out(&self, call: &dyn Fn() -> Result<Response>) -> Result<Response> {
         self.call("shared keys", Limit::Default, |_| call())
     }
 }
@@ -103,7 +103,7 @@ fn worker<'a>(program: &'a Program, client: &'a Client, number: usize) -> Worker
 }
 
 /// Returns it with its number. A tenant needs its own, beside the usual one of its host.
-fn client(program: &Program, is_tenant: bool) -> (Rc<Client>, usize) {
+fn client(program: &Program, is_tenant: bool) -> (Client, usize) {
     let shared = &program.shared;
     if !is_tenant || !shared.schedule.setup.has_users {
         return (program.client.clone(), program.load.client);
@@ -111,5 +111,5 @@ fn client(program: &Program, is_tenant: bool) -> (Rc<Client>, usize) {
     program.etcd().add_tenant(DIRECTORY);
     shared.effort.borrow_mut().tenants += 1;
     let config = shared.config(program.load.client).credentials(TENANT, TENANT_PASSWORD);
-    (Rc::new(config.build()), FIRST_TENANT + program.load.seed as usize)
+    (Client::new(config).expect("a client"), FIRST_TENANT + program.load.seed as usize)
 }

@@ -1,10 +1,11 @@
-//! Counters that `etcd_kv_update` and `etcd_kv_transact` raise. A value is the count, and the name of the run that has
-//! written it.
+//! Counters that an `Stm` raises. A value is the count, and the name of the run that has written it.
 
 use std::mem;
 
+use etcd_client::Result;
+use etcd_client::coordination::StmOptions;
 use etcd_test_checker::counters::{Call, count};
-use etcd_test_harness::Failure;
+use etcd_test_clients::ValueText;
 use etcd_test_load::counter_calls::{self, Form};
 
 use super::crowd;
@@ -47,7 +48,7 @@ fn call_single(program: &Program, form: Form, limit: Limit, mut is_slow: bool) {
         }
         program.new_name()
     };
-    let call = |context: Option<&_>| form.call(program.client.kv_with(context), calls::COUNTER, &mut runs, new_name);
+    let call = |context: Option<&_>| form.call(program.client.kv(), context, calls::COUNTER, &mut runs, new_name);
     let result =
         if form == Form::Get { program.read("get", limit, call) } else { program.write("update", limit, call) };
     record_writes(program, runs.iter().filter_map(|run| run.written.clone()).collect(), &result);
@@ -58,14 +59,15 @@ fn call_single(program: &Program, form: Form, limit: Limit, mut is_slow: bool) {
 fn raise_pair(program: &Program, limit: Limit) {
     let (mut values, mut is_torn, cluster) = (Vec::new(), false, program.etcd().current());
     let result = program.write("transact", limit, |context| {
-        program.client.kv_with(context).transact(None, |stm| {
-            let [left, right] = [stm.get(PAIR[0])?, stm.get(PAIR[1])?].map(|value| count(&value.unwrap_or_default()));
+        let options = context.map_or_else(StmOptions::new, |context| StmOptions::new().context(context));
+        program.client.kv().stm(&options)?.transact(|stm| {
+            let found = [stm.get(PAIR[0]).wait()?, stm.get(PAIR[1]).wait()?];
+            let [left, right] = found.map(|found| found.map_or(0, |counter| count(counter.value_text())));
             is_torn |= left != right;
             let value = format!("{} {}", left + 1, program.new_name());
-            stm.put(PAIR[0], &value);
-            stm.put(PAIR[1], &(right + 1).to_string());
-            values.push(value);
-            Ok(())
+            values.push(value.clone());
+            stm.put(PAIR[0], value)?;
+            stm.put(PAIR[1], (right + 1).to_string())
         })
     });
     record_writes(program, values, &result);
@@ -75,7 +77,7 @@ fn raise_pair(program: &Program, limit: Limit) {
 }
 
 /// `values` has what each run of one call has put.
-fn record_writes<T>(program: &Program, mut values: Vec<String>, result: &Result<T, Failure>) {
+fn record_writes<T>(program: &Program, mut values: Vec<String>, result: &Result<T>) {
     // Each run reads and commits.
     program.shared.effort.borrow_mut().calls += 3 * values.len() as u64;
     if let Some(last) = values.pop() {

@@ -1,13 +1,12 @@
 //! A watcher of the v3 API, whose program saves its revision and resumes as the guide says.
 
-use std::sync::mpsc::{Receiver, channel};
 use std::time::Duration;
 
-use etcd_test_harness::capi::refusal_codes::{ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION};
-use etcd_test_harness::capi::status::ETCD_ERR_DEADLINE_EXCEEDED;
-use etcd_test_harness::{Context, Failure, KvEvents, KvWatch, KvWatcher, Queue};
+use etcd_client::kv::{Batch, WatchOptions, Watcher};
+use etcd_client::{ApiCode, Error, ErrorKind, Result};
+use futures_lite::StreamExt;
 
-use super::program::{Limit, Program, REQUEST_TIMEOUT};
+use super::program::{Limit, Program, REQUEST_TIMEOUT, blocking};
 use crate::machine;
 use crate::properties::Check;
 use crate::properties::watches::WatcherCheck;
@@ -16,7 +15,7 @@ use crate::trace::{self, Level};
 use crate::world;
 
 /// How often a waiting program looks at its watcher's revision.
-const WAIT_MS: i64 = 700;
+const WAIT: Duration = Duration::from_millis(700);
 /// The idle timeout, within which a watcher leaves a silent member, and the time of a call.
 const MAX_STANDSTILL: Duration = Duration::from_secs(15);
 
@@ -29,21 +28,21 @@ pub(super) fn run(program: &Program, watching: Watching) {
         program.pause(20_000);
     }
     while !is_done(program, &check, &last_failure) {
-        let Some(open) = Open::new(program, watching, &mut check) else { continue };
+        let Some(mut watcher) = open(program, watching, &mut check) else { continue };
         let resumes_at = watching.resumes_ms.map(|ms| machine::now() + Duration::from_millis(program.below(2 * ms)));
         let (opened_at, mut has_heard) = (check.position, false);
         let (mut advanced_at, mut emptied_at) = (machine::now(), machine::now());
         while !is_done(program, &check, &last_failure) {
-            let next = open.next(program, watching.reader);
+            let next = next_batch(program, &mut watcher, watching.reader);
             // Until it has heard of a cluster, a watcher knows no more than a saved revision does.
             if check.is_of_former_cluster() && !has_heard {
                 break;
             }
-            has_heard |= open.watcher.revision() != opened_at;
+            has_heard |= watcher.revision().unwrap_or(0) != opened_at;
             match next {
                 None => {
                     emptied_at = machine::now();
-                    check.on_progress(open.watcher.revision());
+                    check.on_progress(watcher.revision().unwrap_or(0));
                     check_advance(program, &check, advanced_at);
                 }
                 Some(Ok(batch)) => {
@@ -52,20 +51,24 @@ pub(super) fn run(program: &Program, watching: Watching) {
                     advanced_at = machine::now();
                 }
                 Some(Err(failure)) => {
-                    trace::write(
-                        Level::Notice,
-                        format_args!("{}: a watcher reports: {}", program.host(), failure.message),
-                    );
+                    trace::write(Level::Notice, format_args!("{}: a watcher reports: {failure}", program.host()));
                     program.check_failure("a watcher", &failure, emptied_at, 0);
-                    last_failure = failure.message.clone();
+                    last_failure = failure.to_string();
                     if has_lost_history(&mut check, &failure) {
+                        break;
+                    }
+                    // A stream ends after an error that waiting cannot cure, such as a refused password.
+                    if watching.reader == Reader::Stream && !failure.is_transient() {
+                        check.on_progress(watcher.revision().unwrap_or(0));
+                        drop(watcher);
+                        world::sleep(WAIT);
                         break;
                     }
                 }
             }
             if program.is_running() && resumes_at.is_some_and(|at| at <= machine::now()) {
-                check.on_progress(open.watcher.revision());
-                drop(open);
+                check.on_progress(watcher.revision().unwrap_or(0));
+                drop(watcher);
                 program.pause(500);
                 break;
             }
@@ -85,10 +88,10 @@ fn check_advance(program: &Program, check: &WatcherCheck<'_>, advanced_at: Durat
     }
 }
 
-fn has_lost_history(check: &mut WatcherCheck<'_>, failure: &Failure) -> bool {
-    match failure.api_code {
-        ETCD_API_COMPACTED => check.on_compacted(failure.api_index as i64),
-        ETCD_API_FUTURE_REVISION => check.on_future_revision(),
+fn has_lost_history(check: &mut WatcherCheck<'_>, failure: &Error) -> bool {
+    match failure.api_code() {
+        Some(ApiCode::COMPACTED) => check.on_compacted(failure.api_index().unwrap_or(0) as i64),
+        Some(ApiCode::FUTURE_REVISION) => check.on_future_revision(),
         _ => return false,
     }
     true
@@ -114,55 +117,42 @@ fn is_done(program: &Program, check: &WatcherCheck<'_>, last_failure: &str) -> b
     has_run_out
 }
 
-struct Open {
-    watcher: KvWatcher,
-    /// For `Reader::Callback`.
-    queue: Queue,
-    called: Receiver<Result<KvEvents, Failure>>,
+fn open(program: &Program, watching: Watching, check: &mut WatcherCheck<'_>) -> Option<Watcher> {
+    check.start_over_if_replaced();
+    check.opened_at = check.position;
+    let mut options = WatchOptions::new()
+        .prefix(true)
+        .state(watching.start == Start::State)
+        .prev_kv(watching.events == Events::WithPrevious)
+        .skip_puts(watching.events == Events::Deletes)
+        .skip_deletes(watching.events == Events::Puts);
+    if check.position > 0 {
+        options = options.after_revision(check.position);
+    }
+    program.shared.effort.borrow_mut().calls += 1;
+    let watcher = program.client.kv().watch_with(watching.keys.prefix(), &options).expect("a watcher");
+    if check.position == 0 && watching.start != Start::State {
+        if program.call("ready", Limit::Default, blocking(watcher.ready())).is_err() {
+            world::sleep(Duration::from_millis(300));
+            return None;
+        }
+        check.position = watcher.revision().unwrap_or(0);
+    }
+    Some(watcher)
 }
 
-impl Open {
-    fn new(program: &Program, watching: Watching, check: &mut WatcherCheck<'_>) -> Option<Open> {
-        check.start_over_if_replaced();
-        check.opened_at = check.position;
-        let options = KvWatch {
-            after_revision: (check.position > 0).then_some(check.position),
-            state: watching.start == Start::State,
-            prev_kv: watching.events == Events::WithPrevious,
-            skip_puts: watching.events == Events::Deletes,
-            skip_deletes: watching.events == Events::Puts,
-            ..KvWatch::prefix()
-        };
-        program.shared.effort.borrow_mut().calls += 1;
-        let watcher = program.client.kv().watch(watching.keys.prefix(), &options).expect("a watcher");
-        if check.position == 0 && !options.state {
-            if program.call("ready", Limit::Default, |context| watcher.ready_with(context)).is_err() {
-                world::sleep(Duration::from_millis(300));
-                return None;
-            }
-            check.position = watcher.revision();
-        }
-        let (queue, (sender, called)) = (Queue::default(), channel());
-        if watching.reader == Reader::Callback {
-            watcher.start(Some(&queue), move |result| drop(sender.send(result))).0.expect("a start");
-        }
-        Some(Open { watcher, queue, called })
+/// None if nothing comes for a while.
+fn next_batch(program: &Program, watcher: &mut Watcher, reader: Reader) -> Option<Result<Batch>> {
+    if reader == Reader::Slow && program.below(40) == 0 {
+        program.pause(5000);
     }
-
-    /// None if nothing comes for a while.
-    fn next(&self, program: &Program, reader: Reader) -> Option<Result<KvEvents, Failure>> {
-        if reader == Reader::Slow && program.below(40) == 0 {
-            program.pause(5000);
+    let result = program.shared.open_calls.watch(program.judge(), &program.load, "next", Some(WAIT), || match reader {
+        Reader::Blocking | Reader::Slow => Some(watcher.next().timeout(WAIT).wait()),
+        Reader::Future => Some(machine::block_on(watcher.next().timeout(WAIT).into_future())),
+        Reader::Stream => {
+            let item = machine::block_on(machine::timeout(WAIT, StreamExt::next(watcher)))?;
+            Some(item.expect("a stream that has not ended"))
         }
-        let limit = Some(Duration::from_millis(WAIT_MS as u64));
-        let result = program.shared.open_calls.watch(program.judge(), &program.load, "next", limit, || match reader {
-            Reader::Blocking | Reader::Slow => Some(self.watcher.next_within(WAIT_MS)),
-            Reader::Future => Some(self.watcher.next_async(Some(&Context::with_timeout_ms(WAIT_MS))).finish_events()),
-            Reader::Callback => {
-                self.queue.poll(WAIT_MS, 1);
-                self.called.try_recv().ok()
-            }
-        });
-        result.filter(|result| !result.as_ref().is_err_and(|failure| failure.status == ETCD_ERR_DEADLINE_EXCEEDED))
-    }
+    });
+    result.filter(|result| !result.as_ref().is_err_and(|failure| failure.kind() == ErrorKind::DeadlineExceeded))
 }

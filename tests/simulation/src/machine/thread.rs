@@ -1,4 +1,4 @@
-//! A simulated thread: a task with a stack of its own, so that it can call the blocking functions of the C API.
+//! A simulated thread: a task with a stack of its own, so that it can make the blocking calls of the library.
 
 use std::cell::{Cell, RefCell};
 use std::future::poll_fn;
@@ -70,7 +70,7 @@ impl Drop for Running {
         if coroutine.done() {
             SPARE_STACKS.with_borrow_mut(|stacks| stacks.push(coroutine.into_stack()));
         } else {
-            // Dropping it would unwind through functions of the C API.
+            // Dropping it would unwind through the library, which would catch that as a panic.
             std::mem::forget(coroutine);
         }
     }

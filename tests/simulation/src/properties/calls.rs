@@ -4,10 +4,10 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use etcd_client::Outcome::{MaybeApplied, NotApplied};
+use etcd_client::{Error, Result};
 use etcd_test_checker::transactions::{self, Call, Entry, Outcome};
 use etcd_test_checker::{Answer, History, Operation, counters, linearizability};
-use etcd_test_harness::Failure;
-use etcd_test_harness::capi::status::{ETCD_MAYBE_APPLIED, ETCD_NOT_APPLIED};
 use etcd_test_load::kv_calls::value_name;
 
 use super::{Check, Exception, Judge, histories};
@@ -33,7 +33,7 @@ pub struct Calls {
 struct NamedWrite {
     name: String,
     /// None if it has succeeded.
-    outcome: Option<i32>,
+    outcome: Option<etcd_client::Outcome>,
     end: u64,
     has_receipt: bool,
 }
@@ -49,21 +49,21 @@ fn nanoseconds(time: Duration) -> u64 {
 
 impl Calls {
     /// `name` is the value, user, role, peer URL or lease id of this write, and of no other.
-    pub fn add_write<T>(&self, name: &str, result: &Result<T, Failure>) {
+    pub fn add_write<T>(&self, name: &str, result: &Result<T>) {
         self.add_kv_write(name, result, false);
     }
 
-    /// The same for a write of `etcd_kv_*`, the only kind that can have a receipt.
-    pub fn add_kv_write<T>(&self, name: &str, result: &Result<T, Failure>, has_receipt: bool) {
-        self.add_named(name, result.as_ref().err().map(|failure| failure.outcome), has_receipt);
+    /// The same for a write of `Client::kv`, the only kind that can have a receipt.
+    pub fn add_kv_write<T>(&self, name: &str, result: &Result<T>, has_receipt: bool) {
+        self.add_named(name, result.as_ref().err().map(Error::outcome), has_receipt);
     }
 
     /// For a name that a run of an update has prepared, before it met a conflict.
     pub fn add_unwritten(&self, name: &str, has_receipt: bool) {
-        self.add_named(name, Some(ETCD_NOT_APPLIED), has_receipt);
+        self.add_named(name, Some(NotApplied), has_receipt);
     }
 
-    fn add_named(&self, name: &str, outcome: Option<i32>, has_receipt: bool) {
+    fn add_named(&self, name: &str, outcome: Option<etcd_client::Outcome>, has_receipt: bool) {
         self.named.borrow_mut().push(NamedWrite { name: name.to_owned(), outcome, end: now(), has_receipt });
     }
 
@@ -145,13 +145,13 @@ impl Calls {
                 |first: usize| written[first..].iter().filter_map(|names| names.get(name)).max().copied().unwrap_or(0);
             let times = times_since(0);
             let replaced = (0..clusters.len()).filter(|number| end_of(clusters, *number) <= *end).count();
-            if *outcome == Some(ETCD_NOT_APPLIED) && times == 1 && times_since(replaced) == 0 && *has_receipt {
+            if *outcome == Some(NotApplied) && times == 1 && times_since(replaced) == 0 && *has_receipt {
                 judge.except(Exception::CallOfReplacedCluster);
                 continue;
             }
             let (possible, told) = match *outcome {
-                Some(ETCD_NOT_APPLIED) => (0..=0, "not applied"),
-                Some(ETCD_MAYBE_APPLIED) => (0..=1, "maybe applied"),
+                Some(NotApplied) => (0..=0, "not applied"),
+                Some(MaybeApplied) => (0..=1, "maybe applied"),
                 _ => (1..=1, "applied"),
             };
             if !possible.contains(&times) {

@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::time::Duration;
 
+use etcd_client::coordination::{Lock, Session};
+use etcd_client::{Context, Result};
 use etcd_test_checker::locks::{self, Change};
-use etcd_test_harness::capi::status::ETCD_OK;
-use etcd_test_harness::{Context, Lock, Session};
 
 use super::{Check, Exception, Judge, histories};
 use crate::etcd::{Cause, Command, Etcd, KeyRange, messages};
@@ -38,8 +38,7 @@ struct Claim {
     /// None for a session.
     asked: Option<Asked>,
     is_reader: bool,
-    /// None after it was freed.
-    status: Box<dyn Fn() -> Option<i32>>,
+    holds: Box<dyn Fn() -> bool>,
 }
 
 /// When a lock was asked for, and which cluster was current then.
@@ -58,7 +57,7 @@ impl Asked {
 impl Claim {
     /// A stopped process is asked too, because its next instruction may be this question.
     fn is_held(&self) -> bool {
-        self.process.enter(&self.status) == Some(ETCD_OK)
+        self.process.enter(&self.holds)
     }
 }
 
@@ -72,22 +71,21 @@ impl Holders {
     }
 
     pub fn add_session(&self, host: Host, session: &Rc<Session>) {
-        let (lease, status) = (session.lease(), status_of(session, Session::status, session.context(None)));
         self.claims.borrow_mut().push(Claim {
             host,
             process: Process::current(),
-            lease,
+            lease: session.lease(),
             asked: None,
             is_reader: false,
-            status,
+            holds: holding(session, Session::check, session.context()),
         });
     }
 
     /// A lock that is lost stays lost, so two holders can only come about here.
     pub fn add_lock(&self, etcd: &Etcd, judge: &Judge, host: Host, lock: &Rc<Lock>, asked: Asked) {
-        let (lease, is_reader) = (lease_of(lock), locks::is_key_of_reader(&lock.key()));
-        let status = status_of(lock, Lock::status, lock.context(None));
-        let new = Claim { host, process: Process::current(), lease, asked: Some(asked), is_reader, status };
+        let (lease, is_reader) = (lease_of(lock), locks::is_key_of_reader(lock.key()));
+        let holds = holding(lock, Lock::check, lock.context());
+        let new = Claim { host, process: Process::current(), lease, asked: Some(asked), is_reader, holds };
         let mut claims = self.claims.borrow_mut();
         claims.retain(|claim| claim.asked.is_none() || claim.is_held());
         for (old, old_asked) in claims.iter().filter(|_| new.is_held()).filter_map(|old| Some((old, old.asked?))) {
@@ -131,15 +129,15 @@ impl Holders {
 }
 
 fn lease_of(lock: &Lock) -> i64 {
-    let key = String::from_utf8(lock.key()).expect("text");
+    let key = str::from_utf8(lock.key()).expect("text");
     let name = &key[LOCK_NAME.len() + 1..];
     i64::from_str_radix(name.split('-').nth(1).unwrap_or(name), 16).expect("a lease")
 }
 
 /// The promise is for the object and for its context, so either one counts as holding.
-fn status_of<T: 'static>(object: &Rc<T>, status: fn(&T) -> i32, context: Context) -> Box<dyn Fn() -> Option<i32>> {
+fn holding<T: 'static>(object: &Rc<T>, check: fn(&T) -> Result<()>, context: Context) -> Box<dyn Fn() -> bool> {
     let object = Rc::downgrade(object);
-    Box::new(move || Some(context.status().min(status(&*object.upgrade()?))))
+    Box::new(move || context.ended().is_none() || object.upgrade().is_some_and(|object| check(&object).is_ok()))
 }
 
 pub fn check_fenced_writes(etcd: &Etcd, judge: &Judge) {

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use etcd_test_harness::KvResponse;
+use etcd_client::kv::GetResponse;
 
 use super::watches::{is_state, stored_summary, told_summary};
 use super::{Check, Exception, Judge, histories};
@@ -13,7 +13,7 @@ use crate::machine;
 pub struct Sample<'a> {
     pub range: &'a KeyRange,
     pub keys_only: bool,
-    pub response: KvResponse,
+    pub response: GetResponse,
 }
 
 impl Sample<'_> {
@@ -23,7 +23,7 @@ impl Sample<'_> {
 
     /// Returns whether it is right.
     pub fn check_content(&self, etcd: &Etcd, judge: &Judge) -> bool {
-        let revision = self.response.revision;
+        let revision = self.response.header.revision;
         let is_right = histories(&etcd.clusters()).rev().any(|cluster| self.is_state_of(cluster, revision));
         if !is_right && self.may_have_missed_a_replacement(etcd) {
             judge.except(Exception::HistoriesLookAlike);
@@ -57,7 +57,7 @@ impl Sample<'_> {
 
     /// Whether it is a state of the cluster that was replaced within this time, at a revision that the new one has had.
     pub fn is_of_former_cluster(&self, etcd: &Etcd, within: Duration) -> bool {
-        let (clusters, revision) = (etcd.clusters(), self.response.revision);
+        let (clusters, revision) = (etcd.clusters(), self.response.header.revision);
         let [.., old, new] = histories(&clusters).collect::<Vec<_>>()[..] else { return false };
         machine::now() < new.began_at + within
             && old.id == new.id
@@ -69,7 +69,7 @@ impl Sample<'_> {
     /// Whether it has all that was committed at that time, by the cluster of that time or a later one.
     pub fn was_current_at(&self, etcd: &Etcd, at: Duration) -> bool {
         let has_all =
-            |cluster: &Cluster| self.is_state_of(cluster, self.response.revision.max(cluster.revision_at(at)));
+            |cluster: &Cluster| self.is_state_of(cluster, self.response.header.revision.max(cluster.revision_at(at)));
         let clusters = etcd.clusters();
         let replaced = histories(&clusters).skip(1).filter(|cluster| cluster.began_at <= at).count();
         histories(&clusters).skip(replaced).any(has_all)

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use etcd_test_harness::{KeyValue, KvEvent, KvEvents};
+use etcd_client::kv::{Batch, Event, EventKind, KeyValue};
 
 use super::{Check, Exception, Judge, fits_any_history};
 use crate::etcd::{Etcd, KeyRange, Store, messages};
@@ -11,9 +11,9 @@ use crate::schedule::{Events, Start, Watching};
 
 /// Whether the client's key-value is the store's. With `keys_only` it has no value or lease.
 pub fn is_same(told: &KeyValue, stored: &messages::KeyValue, keys_only: bool) -> bool {
-    (&told.key[..], told.version, told.create_revision, told.mod_revision)
+    (told.key(), told.version(), told.create_revision(), told.mod_revision())
         == (&stored.key[..], stored.version, stored.create_revision, stored.mod_revision)
-        && (keys_only || (told.value == stored.value && told.lease == stored.lease))
+        && (keys_only || (told.value() == stored.value && told.lease().unwrap_or(0) == stored.lease))
 }
 
 /// Whether these are exactly the keys of a range at a revision.
@@ -48,7 +48,7 @@ pub fn summary<'a>(keys: impl IntoIterator<Item = (&'a [u8], i64)>) -> String {
 }
 
 pub fn told_summary<'a>(told: impl IntoIterator<Item = &'a KeyValue>) -> String {
-    summary(told.into_iter().map(|kv| (&kv.key[..], kv.mod_revision)))
+    summary(told.into_iter().map(|kv| (kv.key(), kv.mod_revision())))
 }
 
 pub fn stored_summary<'a>(stored: impl IntoIterator<Item = &'a messages::KeyValue>) -> String {
@@ -136,7 +136,7 @@ impl<'a> WatcherCheck<'a> {
         is_excepted
     }
 
-    pub fn on_batch(&mut self, batch: KvEvents) {
+    pub fn on_batch(&mut self, batch: Batch) {
         self.judge.count("events", batch.events.len());
         let (revision, told) = (batch.revision, || batch.events.iter().map(|event| &event.kv));
         if batch.is_state {
@@ -154,19 +154,23 @@ impl<'a> WatcherCheck<'a> {
             self.report(Check::Events, &format!("{range} it has {}, and etcd {stored}", told_summary(told())));
         }
         self.position = revision;
-        if self.watching.start != Start::State {
+        if self.watching.start == Start::State {
+            self.collect(batch.events);
+        } else {
             self.last_event = told().next_back().map(|last| messages::KeyValue {
-                key: last.key.clone().into(),
-                value: last.value.clone().into(),
-                mod_revision: last.mod_revision,
+                key: last.key().to_vec().into(),
+                value: last.value().to_vec().into(),
+                mod_revision: last.mod_revision(),
                 ..messages::KeyValue::default()
             });
         }
-        for KvEvent { is_delete, kv, .. } in batch.events.into_iter().filter(|_| self.watching.start == Start::State) {
-            if is_delete {
-                self.content.remove(&kv.key)
-            } else {
-                self.content.insert(kv.key.clone(), kv)
+    }
+
+    fn collect(&mut self, events: Vec<Event>) {
+        for Event { kind, kv, .. } in events {
+            match kind {
+                EventKind::Put => self.content.insert(kv.key().to_vec(), kv),
+                EventKind::Delete => self.content.remove(kv.key()),
             };
         }
     }
@@ -175,9 +179,9 @@ impl<'a> WatcherCheck<'a> {
         !lacks_event(store, self.last_event.as_ref())
     }
 
-    fn are_next_events(&self, store: &Store, batch: &KvEvents) -> bool {
-        let is_change = |(event, change): (&KvEvent, &&messages::KeyValue)| {
-            event.is_delete == (change.version == 0)
+    fn are_next_events(&self, store: &Store, batch: &Batch) -> bool {
+        let is_change = |(event, change): (&Event, &&messages::KeyValue)| {
+            (event.kind == EventKind::Delete) == (change.version == 0)
                 && is_same(&event.kv, change, false)
                 && self.is_previous(store, event)
         };
@@ -187,11 +191,12 @@ impl<'a> WatcherCheck<'a> {
         self.may_follow(store) && batch.revision <= store.revision && self.holds_for_due(store, batch.revision, are_due)
     }
 
-    fn is_previous(&self, store: &Store, KvEvent { kv, prev_kv, .. }: &KvEvent) -> bool {
-        let stored = store.get(&kv.key, kv.mod_revision - 1).filter(|_| self.watching.events == Events::WithPrevious);
+    fn is_previous(&self, store: &Store, Event { kv, prev_kv, .. }: &Event) -> bool {
+        let stored =
+            store.get(kv.key(), kv.mod_revision() - 1).filter(|_| self.watching.events == Events::WithPrevious);
         match (prev_kv, stored) {
             (Some(told), Some(stored)) => is_same(told, stored, false),
-            (None, Some(_)) if kv.mod_revision <= store.compacted => {
+            (None, Some(_)) if kv.mod_revision() <= store.compacted => {
                 self.judge.except(Exception::PreviousValueWasCompacted);
                 true
             }

@@ -275,7 +275,7 @@ impl Generator {
             start,
             // A state is of no use without all changes.
             events: self.pick(if start == Start::State { &events[..3] } else { &events }),
-            reader: self.pick(&[Reader::Blocking, Reader::Blocking, Reader::Future, Reader::Callback, Reader::Slow]),
+            reader: self.pick(&[Reader::Blocking, Reader::Blocking, Reader::Future, Reader::Stream, Reader::Slow]),
             resumes_ms: self.pick(&[None, None, Some(3000), Some(12_000)]),
         })
     }

@@ -111,7 +111,7 @@ pub enum Work {
         bytes: usize,
     },
     Scan {
-        page_len: i64,
+        page_len: usize,
     },
     Watcher(Watching),
     /// With `renews_ms`, a new mirror replaces it after so long.
@@ -169,7 +169,7 @@ pub enum Work {
 /// The contexts of a load's calls.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Limits {
-    /// NULL.
+    /// None, so that the request timeout applies.
     Default,
     /// Also short and long deadlines, cancellations, and no deadline.
     Mixed,
@@ -200,7 +200,7 @@ pub struct Watching {
     pub start: Start,
     pub events: Events,
     pub reader: Reader,
-    /// After so long the program frees the watcher, and resumes from the revision that it has saved.
+    /// After so long the program drops the watcher, and resumes from the revision that it has saved.
     pub resumes_ms: Option<u64>,
 }
 
@@ -222,8 +222,10 @@ pub enum Events {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Reader {
     Blocking,
+    /// Awaits a call with a timeout for each batch.
     Future,
-    Callback,
+    /// Polls the watcher as a stream, whose call goes on while the program looks away.
+    Stream,
     /// Blocking, with long pauses.
     Slow,
 }
