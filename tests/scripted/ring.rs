@@ -1,7 +1,8 @@
 //! The pinned ring: which endpoints are tried, in what order, and which is first next time.
 
-use etcd_client::capi::status::*;
-use etcd_test_harness::{Client, Config, Failure, Set};
+use etcd_client::keys::SetOptions;
+use etcd_client::{ApiCode, Client, Error, ErrorKind, Outcome};
+use etcd_test_clients::{client_over_v2, config_over_v2, kinds, ms};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Place, Reply, ScriptedServer, refused_endpoint};
 
@@ -19,7 +20,7 @@ fn the_first_endpoint_that_answers_is_the_only_one_asked(protocol: Protocol) {
     let (first, second) = (protocol.member(Answers), protocol.member(Answers));
     let client = protocol.client_of([&first, &second]);
     for _ in 0..3 {
-        client.get("/k").expect("an answer");
+        client.keys().get("/k").wait().expect("an answer");
     }
     assert_eq!(counts([&first, &second]), [3, 0]);
 }
@@ -30,9 +31,9 @@ fn the_endpoint_that_answered_is_pinned(protocol: Protocol) {
     for fails in [HangsUp, Resets, IsBehindABrokenGateway, HasNoLeader, IsUndecided] {
         let (failing, good) = (protocol.member(fails.clone()), protocol.member(Answers));
         let client = protocol.client_of([&failing, &good]);
-        client.get("/k").expect("the second answers");
+        client.keys().get("/k").wait().expect("the second answers");
         let at_failing = failing.calls();
-        client.get("/k").expect("the second answers");
+        client.keys().get("/k").wait().expect("the second answers");
         assert!(at_failing > 0, "{fails:?}");
         assert_eq!(counts([&failing, &good]), [at_failing, 2], "{fails:?}");
     }
@@ -44,7 +45,7 @@ fn a_refusal_pins_the_endpoint_that_refused(protocol: Protocol) {
     let (refusing, other) = (protocol.member(Refuses), protocol.member(Answers));
     let client = protocol.client_of([&refusing, &other]);
     for _ in 0..2 {
-        assert_eq!(client.get("/k").expect_err("refused").api_code, ETCD_API_UNAUTHORIZED);
+        assert_eq!(client.keys().get("/k").wait().expect_err("refused").api_code(), Some(ApiCode::UNAUTHORIZED));
     }
     assert_eq!(counts([&refusing, &other]), [2, 0]);
 }
@@ -55,10 +56,10 @@ fn an_unknown_http_status_ends_the_call_and_pins_its_endpoint() {
     for failing in [Reply::hang_up(), Reply::new(502)] {
         let servers = [failing, Reply::new(418), success()].map(ScriptedServer::always);
         let endpoints = servers.each_ref().map(ScriptedServer::endpoint);
-        let client = Protocol::V2.client_with(&endpoints, |config| config.quorum_reads(false));
+        let client = Protocol::V2.client_with(&endpoints, |config| config.set("quorum_reads", "false"));
         let mut at_failing = None;
         for calls in 1..=2 {
-            assert_eq!(client.get("/k").expect_err("a teapot").http_status, 418);
+            assert_eq!(client.keys().get("/k").wait().expect_err("a teapot").http_status(), Some(418));
             // A read that breaks the connection of the survey gets a second copy.
             let counts = servers.each_ref().map(|server| server.requests().len());
             assert_eq!(counts, [*at_failing.get_or_insert(counts[0].clamp(1, 2)), calls, 0]);
@@ -71,29 +72,27 @@ fn an_unknown_http_status_ends_the_call_and_pins_its_endpoint() {
 fn when_nobody_answers_the_error_lists_what_happened_at_each(protocol: Protocol) {
     let (refused, failing) = (refused_endpoint(), protocol.member(IsBehindABrokenGateway));
     let endpoints = [refused.endpoint(), failing.endpoint()];
-    let failure = protocol.client(&endpoints).get("/k").expect_err("nobody answers");
-    assert_eq!(failure.status, ETCD_ERR_CLUSTER);
-    assert_eq!(failure.statuses(), [ETCD_ERR_CONNECT, ETCD_ERR_HTTP_STATUS]);
+    let failure = protocol.client(&endpoints).keys().get("/k").wait().expect_err("nobody answers");
+    assert_eq!(failure.kind(), ErrorKind::Cluster);
+    assert_eq!(kinds(&failure), [ErrorKind::Connect, ErrorKind::HttpStatus]);
     assert_eq!(listed(&failure), endpoints);
-    assert!(failure.list[0].message.contains("refused"), "{failure:?}");
-    assert!(failure.list[1].http_status == 502 && failure.list[1].message.contains("502"), "{failure:?}");
-    let lines: Vec<_> = failure.detail.lines().collect();
-    let are_numbered = lines.len() == 2 && lines[0].starts_with("error #0: ") && lines[1].starts_with("error #1: ");
-    assert!(are_numbered, "{failure:?}");
-    assert!(endpoints.iter().all(|endpoint| failure.message.contains(endpoint)), "{failure:?}");
-    assert!(failure.message.contains("etcd cluster is unavailable or misconfigured"), "{failure:?}");
+    let causes: Vec<_> = failure.list().collect();
+    assert!(causes[0].to_string().contains("refused"), "{failure:?}");
+    assert!(causes[1].http_status() == Some(502) && causes[1].to_string().contains("502"), "{failure:?}");
+    assert!(endpoints.iter().all(|endpoint| failure.to_string().contains(endpoint)), "{failure:?}");
+    assert!(failure.to_string().contains("etcd cluster is unavailable or misconfigured"), "{failure:?}");
 }
 
 #[test]
 fn the_words_of_a_failing_gateway_are_told() {
     let server = ScriptedServer::always(Reply::new(502).body("bad gateway"));
-    let failure = Client::over_v2(&server.endpoint()).get("/k").expect_err("502");
+    let failure = client_over_v2(&server.endpoint()).keys().get("/k").wait().expect_err("502");
     let words = "returns server error [HTTP 502 Bad Gateway]: 'bad gateway'";
-    assert!(failure.list[0].message.contains(words), "{failure:?}");
+    assert!(failure.list().next().expect("a cause").to_string().contains(words), "{failure:?}");
 }
 
-fn listed(failure: &Failure) -> Vec<String> {
-    failure.list.iter().filter_map(|entry| entry.endpoint.clone()).collect()
+fn listed(failure: &Error) -> Vec<String> {
+    failure.list().filter_map(|entry| entry.endpoint().map(str::to_owned)).collect()
 }
 
 // Go leaves the pin on the bad endpoint; here a whole failed round moves it.
@@ -103,7 +102,7 @@ fn a_failed_round_moves_the_pin(protocol: Protocol) {
     let client = protocol.client_of(members.each_ref());
     let mut endpoints = members.each_ref().map(Member::endpoint);
     for _ in 0..2 {
-        assert_eq!(listed(&client.get("/k").expect_err("502")), endpoints);
+        assert_eq!(listed(&client.keys().get("/k").wait().expect_err("502")), endpoints);
         endpoints.reverse();
     }
 }
@@ -113,11 +112,11 @@ fn a_failed_round_moves_the_pin(protocol: Protocol) {
 fn a_one_shot_write_that_fails_moves_the_pin_and_is_not_repeated(protocol: Protocol) {
     let (failing, good) = (protocol.member(IsBehindABrokenGateway), protocol.member(Answers));
     let client = protocol.client_of([&failing, &good]);
-    let failure = client.create("/k", "v").expect_err("502");
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_HTTP_STATUS, ETCD_MAYBE_APPLIED));
-    assert!(failure.message.contains("502"), "{}", failure.message);
+    let failure = client.keys().create("/k", "v").wait().expect_err("502");
+    assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::HttpStatus, Outcome::MaybeApplied));
+    assert!(failure.to_string().contains("502"), "{failure}");
     assert_eq!(counts([&failing, &good]), [1, 0]);
-    client.create("/k", "v").expect("the next call starts at the second endpoint");
+    client.keys().create("/k", "v").wait().expect("the next call starts at the second endpoint");
     assert_eq!(counts([&failing, &good]), [1, 1]);
 }
 
@@ -126,8 +125,8 @@ fn a_one_shot_write_that_fails_moves_the_pin_and_is_not_repeated(protocol: Proto
 fn v2_no_retry_eof() {
     for operation in OPERATIONS.iter().filter(|operation| !operation.may_resend()) {
         let server = ScriptedServer::by(|_| Reply::hang_up());
-        let failure = operation.run(&Client::over_v2(&server.endpoint())).expect_err(operation.name);
-        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_IO, ETCD_MAYBE_APPLIED), "{}", operation.name);
+        let failure = operation.run(&client_over_v2(&server.endpoint())).expect_err(operation.name);
+        assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::Io, Outcome::MaybeApplied), "{}", operation.name);
         let writes = server.requests().iter().filter(|request| request.method != "GET").count();
         assert_eq!(writes, 1, "{}", operation.name);
     }
@@ -138,9 +137,9 @@ fn v2_no_retry_eof() {
 fn v2_no_retry_no_leader() {
     for operation in OPERATIONS.iter().filter(|operation| !operation.may_resend()) {
         let server = ScriptedServer::always(Reply::new(503));
-        let failure = operation.run(&Client::over_v2(&server.endpoint())).expect_err(operation.name);
-        assert_eq!((failure.status, failure.http_status), (ETCD_ERR_NO_LEADER, 503), "{}", operation.name);
-        assert!(failure.message.contains("no leader"), "{}", failure.message);
+        let failure = operation.run(&client_over_v2(&server.endpoint())).expect_err(operation.name);
+        assert_eq!((failure.kind(), failure.http_status()), (ErrorKind::NoLeader, Some(503)), "{}", operation.name);
+        assert!(failure.to_string().contains("no leader"), "{failure}");
         assert_eq!(server.requests().len(), 1 + operation.questions(), "{}", operation.name);
     }
 }
@@ -161,10 +160,10 @@ fn every_operation_goes_on_when_nothing_was_sent(protocol: Protocol) {
 fn a_host_name_that_does_not_exist_is_not_the_end(protocol: Protocol) {
     let (missing, member) = ("http://no-such-host.invalid:2379".to_owned(), protocol.member(Answers));
     let client = protocol.client(&[missing.clone(), member.endpoint()]);
-    client.create("/k", "v").expect("the second endpoint answers");
-    let alone = protocol.client(&[missing]).create("/k", "v").expect_err("no such host");
-    let told = (alone.status, alone.statuses(), alone.outcome);
-    assert_eq!(told, (ETCD_ERR_CLUSTER, vec![ETCD_ERR_DNS], ETCD_NOT_APPLIED));
+    client.keys().create("/k", "v").wait().expect("the second endpoint answers");
+    let alone = protocol.client(&[missing]).keys().create("/k", "v").wait().expect_err("no such host");
+    let told = (alone.kind(), kinds(&alone), alone.outcome());
+    assert_eq!(told, (ErrorKind::Cluster, vec![ErrorKind::Dns], Outcome::NotApplied));
 }
 
 // What may have been acted on goes on only for reads and the plain set.
@@ -182,8 +181,8 @@ fn only_reads_and_the_plain_set_go_on_when_the_outcome_is_unknown(protocol: Prot
             assert!(failing.calls() == 1 || operation.may_resend(), "{} and {fails:?}: {asked:?}", operation.name);
             assert_eq!(result.is_ok(), operation.may_resend(), "{} and {fails:?}", operation.name);
             if let Err(failure) = result {
-                assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED, "{} and {fails:?}", operation.name);
-                assert_eq!(failure.list.len(), 1, "{}: the list has the attempt", operation.name);
+                assert_eq!(failure.outcome(), Outcome::MaybeApplied, "{} and {fails:?}", operation.name);
+                assert_eq!(failure.list().len(), 1, "{}: the list has the attempt", operation.name);
             }
         }
     }
@@ -192,9 +191,9 @@ fn only_reads_and_the_plain_set_go_on_when_the_outcome_is_unknown(protocol: Prot
 #[on_both_protocols]
 fn a_set_that_may_have_been_applied_goes_on_and_says_so_if_it_may_be_resent(protocol: Protocol) {
     let (broken, good) = (protocol.member(HangsUp), protocol.member(Answers));
-    let resent = Set { resend: Some(true), ..Set::default() };
-    let answer = protocol.client_of([&broken, &good]).set_with(None, "/k", "v", &resent);
-    assert!(answer.expect("the second one carries it out").was_resent);
+    let resent = SetOptions::new().resend(true);
+    let answer = protocol.client_of([&broken, &good]).keys().set_with("/k", "v", &resent).wait();
+    assert!(answer.expect("the second one carries it out").was_resent());
 }
 
 // A write that the cluster has not decided in time can be applied later; reads may try another endpoint.
@@ -210,12 +209,12 @@ fn a_write_that_etcd_itself_is_unsure_of_is_never_sent_again(protocol: Protocol)
             continue;
         }
         let failure = result.expect_err(operation.name);
-        assert_eq!((failure.status, failure.http_status), (ETCD_ERR_HTTP_STATUS, 500), "{}", operation.name);
-        let told = (failure.api_code, failure.outcome);
-        assert_eq!(told, (ETCD_API_RAFT_INTERNAL, ETCD_MAYBE_APPLIED), "{}", operation.name);
-        assert_eq!(failure.api_cause.as_deref(), Some("etcdserver: request timed out"), "{}", operation.name);
+        assert_eq!((failure.kind(), failure.http_status()), (ErrorKind::HttpStatus, Some(500)), "{}", operation.name);
+        let told = (failure.api_code(), failure.outcome());
+        assert_eq!(told, (Some(ApiCode::RAFT_INTERNAL), Outcome::MaybeApplied), "{}", operation.name);
+        assert_eq!(failure.api_cause(), Some("etcdserver: request timed out"), "{}", operation.name);
         assert_eq!(counts([&unsure, &good]), [1, 0], "{}", operation.name);
-        client.get("/k").expect("the pin has moved on");
+        client.keys().get("/k").wait().expect("the pin has moved on");
         assert_eq!(counts([&unsure, &good]), [1, 1], "{}", operation.name);
     }
 }
@@ -223,12 +222,13 @@ fn a_write_that_etcd_itself_is_unsure_of_is_never_sent_again(protocol: Protocol)
 #[on_both_protocols]
 fn each_endpoint_is_asked_once_per_call(protocol: Protocol) {
     let members = [(); 2].map(|()| protocol.member(HangsUp));
-    let client = protocol.client_with(&members.each_ref().map(Member::endpoint), |config| config.quorum_reads(false));
+    let client =
+        protocol.client_with(&members.each_ref().map(Member::endpoint), |config| config.set("quorum_reads", "false"));
     // Only a connection that the survey has left would earn a second copy.
-    client.get("/k").expect_err("nobody answers");
+    client.keys().get("/k").wait().expect_err("nobody answers");
     let before = members.each_ref().map(Member::calls);
-    let failure = client.get("/k").expect_err("nobody answers");
-    assert_eq!((failure.status, failure.list.len()), (ETCD_ERR_CLUSTER, 2));
+    let failure = client.keys().get("/k").wait().expect_err("nobody answers");
+    assert_eq!((failure.kind(), failure.list().len()), (ErrorKind::Cluster, 2));
     assert_eq!(members.each_ref().map(Member::calls), before.map(|calls| calls + 1));
 }
 
@@ -237,19 +237,19 @@ fn each_endpoint_is_asked_once_per_call(protocol: Protocol) {
 fn endpoints_are_replaced_all_or_none(protocol: Protocol) {
     let (old, new) = (protocol.member(Answers), protocol.member(Answers));
     let client = protocol.client_of([&old]);
-    assert_eq!(client.set_endpoints(&[]).expect_err("empty").status, ETCD_ERR_NO_ENDPOINTS);
+    assert_eq!(client.set_endpoints(Vec::<String>::new()).expect_err("empty").kind(), ErrorKind::NoEndpoints);
     for bad in [":", "127.0.0.1", "ftp://h:1"] {
         let endpoints = ["http://127.0.0.1:1".to_owned(), bad.to_owned()];
-        assert_eq!(client.set_endpoints(&endpoints).expect_err(bad).status, ETCD_ERR_INVALID_ARGUMENT);
+        assert_eq!(client.set_endpoints(&endpoints).expect_err(bad).kind(), ErrorKind::InvalidArgument);
     }
-    assert_eq!(client.endpoints(), [old.endpoint()]);
-    client.get("/k").expect("the old endpoint still answers");
-    client.set_endpoints(&[new.endpoint()]).expect("replaced");
-    client.get("/k").expect("the new endpoint answers");
+    assert_eq!(client.endpoints().expect("the endpoints"), [old.endpoint()]);
+    client.keys().get("/k").wait().expect("the old endpoint still answers");
+    client.set_endpoints([new.endpoint()]).expect("replaced");
+    client.keys().get("/k").wait().expect("the new endpoint answers");
     assert_eq!(counts([&old, &new]), [1, 1]);
 }
 
-// TestHTTPClusterClientResetPinRandom, through the border: each of three endpoints comes first about as often.
+// TestHTTPClusterClientResetPinRandom, through the public API: each of three endpoints comes first about as often.
 #[test]
 fn the_first_endpoint_is_chosen_evenly() {
     let endpoints = ["http://127.0.0.1:1", "http://127.0.0.1:2", "http://127.0.0.1:3"].map(String::from);
@@ -262,11 +262,11 @@ fn the_first_endpoint_is_chosen_evenly() {
         // 1000 expected, standard deviation 26: 7 sigma.
         assert!(first.iter().all(|count| (count - 1000).abs() < 185), "{first:?}");
     };
-    assert_even(&|| Config::over_v2(&endpoints).build().endpoints());
-    let client = Config::over_v2(&endpoints).build();
+    assert_even(&|| Client::new(config_over_v2(&endpoints)).expect("a client").endpoints().expect("the endpoints"));
+    let client = Client::new(config_over_v2(&endpoints)).expect("a client");
     assert_even(&|| {
         client.set_endpoints(&endpoints).expect("replaced");
-        client.endpoints()
+        client.endpoints().expect("the endpoints")
     });
 }
 
@@ -277,9 +277,9 @@ fn every_error_names_the_endpoint_as_it_was_configured(protocol: Protocol) {
     for does in failures {
         let member = protocol.member(does);
         let endpoint = format!("{}/below/a/path", member.endpoint());
-        let client = protocol.client_with(std::slice::from_ref(&endpoint), |config| config.request_timeout_ms(100));
-        let failure = client.create("/k", "v").expect_err("no good answer");
-        assert_eq!(failure.endpoint, Some(endpoint.clone()), "{failure:?}");
-        assert!(failure.list.iter().all(|entry| entry.endpoint.as_ref() == Some(&endpoint)), "{failure:?}");
+        let client = protocol.client_with(std::slice::from_ref(&endpoint), |config| config.request_timeout(ms(100)));
+        let failure = client.keys().create("/k", "v").wait().expect_err("no good answer");
+        assert_eq!(failure.endpoint(), Some(endpoint.as_str()), "{failure:?}");
+        assert!(failure.list().all(|entry| entry.endpoint() == Some(&endpoint)), "{failure:?}");
     }
 }

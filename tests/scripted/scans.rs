@@ -1,20 +1,19 @@
-//! Scans with members that fail, lag or answer wrongly, and with futures that are freed or never taken.
+//! Scans with members that fail, lag or answer wrongly, and with calls that are cancelled or never taken.
 
-use std::ptr::{null, null_mut};
+use std::time::Duration;
 
+use etcd_client::kv::GetResponse;
+use etcd_client::kv::{GetOptions, Scan, SortField};
 use etcd_client::testing::messages::{
     KeyValue, RangeRequest, RangeResponse, ResponseHeader, ResponseOp, TxnRequest, TxnResponse, response_op,
 };
-use etcd_test_harness::capi::border::future::etcd_future_take;
-use etcd_test_harness::capi::kv::arguments::ETCD_KV_KEY;
-use etcd_test_harness::capi::kv::scan::etcd_kv_scan_next;
-use etcd_test_harness::capi::refusal_codes::ETCD_API_FUTURE_REVISION;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Context, Future, KvGet, Scan};
+use etcd_client::{ApiCode, Context, ErrorKind, Pending};
+use etcd_test_clients::{KeysText, ms};
 use etcd_test_support::{Gate, GrpcCall, GrpcReply, ScriptedGrpc};
 use prost::Message;
 
 use crate::member::Protocol::V3;
+use crate::watching::ready;
 
 const KEYS: [&str; 5] = ["k1", "k2", "k3", "k4", "k5"];
 const REVISION: i64 = 7;
@@ -53,38 +52,41 @@ fn held_by(gate: &Gate) -> ScriptedGrpc {
     ScriptedGrpc::by(move |call| GrpcReply::head().wait(&gate).data(&next_key(call)).status(0, ""))
 }
 
-/// A serializable scan in pages of one key. Its client is freed at once.
+/// A serializable scan in pages of one key. Its client is dropped at once.
 fn scan_of(servers: &[&ScriptedGrpc]) -> Scan {
     let client = V3.client(&servers.iter().map(|server| server.endpoint()).collect::<Vec<_>>());
-    client.kv().scan("k", &KvGet { serializable: true, ..KvGet::prefix() }, 1).expect("a scan")
+    client.kv().scan_in_pages("k", &GetOptions::new().prefix(true).serializable(true), 1).expect("a scan")
 }
 
-fn remaining_keys(scan: &Scan) -> Vec<String> {
-    scan.pages().iter().flat_map(|page| page.keys()).collect()
+fn remaining_keys(scan: Scan) -> Vec<String> {
+    scan.into_iter().flat_map(|page| page.expect("no error").kvs.keys_text()).collect()
 }
 
-fn keys_of(future: &Future) -> Vec<String> {
-    future.finish_page().expect("no error").map_or(Vec::new(), |page| page.keys())
+/// The keys of the next page, which must exist.
+fn next_keys(scan: &mut Scan) -> Vec<String> {
+    scan.next().wait().expect("no error").expect("a page").kvs.keys_text()
+}
+
+fn keys_of(future: Pending<Option<GetResponse>>) -> Vec<String> {
+    future.wait().expect("no error").map_or(Vec::new(), |page| page.kvs.keys_text())
 }
 
 #[test]
 fn refused_arguments_are_named_and_nothing_is_sent() {
     let server = ScriptedGrpc::by(answer);
-    let (client, prefix) = (V3.client(&[server.endpoint()]), KvGet::prefix());
-    for (options, page_len, name) in [
-        (KvGet { sort: Some((ETCD_KV_KEY, false)), ..prefix }, 0, "_set_sort"),
-        (KvGet { count_only: true, ..prefix }, 0, "_set_count_only"),
-        (KvGet { limit: -1, ..prefix }, 0, "_set_limit"),
-        (KvGet::default(), 0, "key"),
-        (prefix, -1, "page_len"),
+    let (client, prefix) = (V3.client(&[server.endpoint()]), GetOptions::new().prefix(true));
+    for (options, name) in [
+        (prefix.clone().sort(SortField::Key), "sort()"),
+        (prefix.clone().count_only(true), "count_only()"),
+        (GetOptions::new(), "key"),
     ] {
-        let failure = client.kv().scan("", &options, page_len).expect_err(name);
-        assert!(failure.status == ETCD_ERR_INVALID_ARGUMENT && failure.message.contains(name), "{failure:?}");
+        let failure = client.kv().scan("", &options).expect_err(name);
+        assert!(failure.kind() == ErrorKind::InvalidArgument && failure.to_string().contains(name), "{failure:?}");
     }
-    let scan = client.kv().scan("", &prefix, 0).expect("a scan");
-    client.close(0).expect("closed");
-    assert_eq!(scan.next_with(None).expect_err("closed").status, ETCD_ERR_CLOSED);
-    assert_eq!(client.kv().scan("", &prefix, 0).expect_err("closed").status, ETCD_ERR_CLOSED);
+    let mut scan = client.kv().scan("", &prefix).expect("a scan");
+    client.close(Duration::ZERO).expect("closed");
+    assert_eq!(scan.next().wait().expect_err("closed").kind(), ErrorKind::Closed);
+    assert_eq!(client.kv().scan("", &prefix).expect_err("closed").kind(), ErrorKind::Closed);
     assert_eq!(server.connections(), 0);
 }
 
@@ -95,10 +97,10 @@ fn after_an_error_the_same_page_is_asked_for() {
         calls += 1;
         if calls == 2 { GrpcReply::refusal(7, "etcdserver: permission denied") } else { answer(call) }
     });
-    let scan = scan_of(&[&server]);
-    scan.page();
-    assert_eq!(scan.next_with(None).expect_err("refused").status, ETCD_ERR_API);
-    assert_eq!(remaining_keys(&scan), KEYS[1..]);
+    let mut scan = scan_of(&[&server]);
+    next_keys(&mut scan);
+    assert_eq!(scan.next().wait().expect_err("refused").kind(), ErrorKind::Api);
+    assert_eq!(remaining_keys(scan), KEYS[1..]);
     let calls = server.calls();
     assert_eq!(request(&calls[1]), request(&calls[2]));
 }
@@ -108,7 +110,7 @@ fn a_member_that_lags_is_passed_over() {
     let stopped = GrpcReply::refusal(14, "etcdserver: server stopped");
     let first = ScriptedGrpc::by(move |call| if request(call).revision == 0 { answer(call) } else { stopped.clone() });
     let (lagging, current) = (ScriptedGrpc::always(behind()), ScriptedGrpc::by(answer));
-    assert_eq!(remaining_keys(&scan_of(&[&first, &lagging, &current])), KEYS);
+    assert_eq!(remaining_keys(scan_of(&[&first, &lagging, &current])), KEYS);
     assert!(!pages_asked_of(&lagging).is_empty());
     assert!(pages_asked_of(&current).iter().all(|request| request.revision == REVISION && request.serializable));
 }
@@ -119,7 +121,7 @@ fn the_only_member_is_made_to_catch_up() {
         RangeRequest { revision: REVISION, serializable: true, .. } => behind(),
         _ => answer(call),
     });
-    assert_eq!(remaining_keys(&scan_of(&[&server])), KEYS);
+    assert_eq!(remaining_keys(scan_of(&[&server])), KEYS);
 }
 
 #[test]
@@ -129,9 +131,9 @@ fn a_member_that_lags_is_made_to_catch_up_by_a_get_of_many_keys_too() {
         Some(RangeRequest { revision: REVISION, serializable: true, .. }) => behind(),
         Some(_) => answer(call),
     });
-    let options = KvGet { serializable: true, ..KvGet::default() };
-    let (revision, found) = V3.client(&[server.endpoint()]).kv().get_many(&KEYS[3..], &options).expect("both keys");
-    assert_eq!((revision, found.iter().flatten().count()), (REVISION, 2));
+    let options = GetOptions::new().serializable(true);
+    let found = V3.client(&[server.endpoint()]).kv().get_many_with(&KEYS[3..], &options).wait().expect("both keys");
+    assert_eq!((found.header.revision, found.kvs.iter().flatten().count()), (REVISION, 2));
 }
 
 #[test]
@@ -139,10 +141,10 @@ fn a_response_that_does_not_advance_the_scan_is_invalid() {
     for keys in [&[][..], &["k1"], &["k3", "k2"], &["k2", "k2"], &["k2", "l"]] {
         let replies = [&["k1"], keys, &["k2"]].map(|keys| GrpcReply::message(&encoded(keys, true)));
         let server = ScriptedGrpc::sequence(replies.into());
-        let scan = scan_of(&[&server]);
-        scan.page();
-        assert_eq!(scan.next_with(None).expect_err("invalid").status, ETCD_ERR_INVALID_RESPONSE, "{keys:?}");
-        assert_eq!(scan.page().keys(), ["k2"]);
+        let mut scan = scan_of(&[&server]);
+        next_keys(&mut scan);
+        assert_eq!(scan.next().wait().expect_err("invalid").kind(), ErrorKind::InvalidResponse, "{keys:?}");
+        assert_eq!(next_keys(&mut scan), ["k2"]);
     }
 }
 
@@ -150,16 +152,15 @@ fn a_response_that_does_not_advance_the_scan_is_invalid() {
 fn a_page_that_nobody_takes_comes_with_the_next_call() {
     let gate = Gate::new();
     let server = held_by(&gate);
-    let scan = scan_of(&[&server]);
-    drop(scan.next_async(None));
+    let mut scan = scan_of(&[&server]);
+    let _running = scan.next().start();
     server.wait_for_calls(1);
-    let failure = scan.next_with(Some(&Context::with_timeout_ms(10))).expect_err("the first call still runs");
-    assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED);
+    let failure = scan.next().timeout(ms(10)).wait().expect_err("the first call still runs");
+    assert_eq!(failure.kind(), ErrorKind::DeadlineExceeded);
     gate.open();
-    assert_eq!(scan.page().keys(), ["k1"]);
-    let untaken = scan.next_async(None);
-    assert_eq!(untaken.wait(-1), ETCD_OK);
-    assert_eq!(remaining_keys(&scan), KEYS[1..]);
+    assert_eq!(next_keys(&mut scan), ["k1"]);
+    let _untaken = ready(scan.next().start());
+    assert_eq!(remaining_keys(scan), KEYS[1..]);
     assert_eq!(server.calls().len(), KEYS.len());
 }
 
@@ -167,38 +168,25 @@ fn a_page_that_nobody_takes_comes_with_the_next_call() {
 fn a_cancelled_call_loses_no_page() {
     let gate = Gate::new();
     let server = held_by(&gate);
-    let scan = scan_of(&[&server]);
-    let future = scan.next_async(None);
+    let mut scan = scan_of(&[&server]);
+    let context = Context::new();
+    let future = scan.next().context(&context).start();
     server.wait_for_calls(1);
-    future.cancel();
-    assert_eq!(future.finish_page().expect_err("cancelled").status, ETCD_ERR_CANCELED);
+    context.cancel();
+    assert_eq!(future.wait().expect_err("cancelled").kind(), ErrorKind::Canceled);
     gate.open();
-    assert_eq!(remaining_keys(&scan), KEYS);
+    assert_eq!(remaining_keys(scan), KEYS);
 }
 
 #[test]
 fn futures_outlive_their_scan_and_give_each_page_once() {
     let gate = Gate::new();
     let server = held_by(&gate);
-    let scan = scan_of(&[&server]);
-    let futures: Vec<Future> = (0..KEYS.len() + 2).map(|_| scan.next_async(None)).collect();
+    let mut scan = scan_of(&[&server]);
+    let futures: Vec<_> = (0..KEYS.len() + 2).map(|_| scan.next().start()).collect();
     drop(scan);
     gate.open();
-    assert_eq!(futures.iter().rev().flat_map(keys_of).collect::<Vec<_>>(), KEYS);
-}
-
-#[test]
-fn a_call_without_an_output_skips_a_page() {
-    let server = ScriptedGrpc::by(answer);
-    let scan = scan_of(&[&server]);
-    let future = scan.next_async(None);
-    assert_eq!(future.wait(-1), ETCD_OK);
-    // SAFETY: future and scan are alive, and the outputs may be NULL.
-    unsafe {
-        assert_eq!(etcd_future_take(future.raw(), null_mut()), ETCD_OK);
-        assert_eq!(etcd_kv_scan_next(scan.raw(), null(), null_mut(), null_mut()), ETCD_OK);
-    }
-    assert_eq!(remaining_keys(&scan), KEYS[2..]);
+    assert_eq!(futures.into_iter().rev().flat_map(keys_of).collect::<Vec<_>>(), KEYS);
 }
 
 fn page(keys: &[&'static str], more: bool, count: i64) -> RangeResponse {
@@ -226,11 +214,11 @@ fn serving(pages: Vec<RangeResponse>) -> ScriptedGrpc {
 #[test]
 fn a_scan_that_lacks_keys_tells_the_program_to_start_again() {
     let server = serving(vec![page(&["k1"], true, 3), page(&["k3"], false, 1)]);
-    let scan = scan_of(&[&server]);
-    scan.page();
-    let failure = scan.next_with(None).expect_err("a gap");
-    assert_eq!((failure.status, failure.api_code), (ETCD_ERR_API, ETCD_API_FUTURE_REVISION));
-    assert!(failure.message.contains("counted 3 keys in a range, but has sent only 2"), "{failure:?}");
+    let mut scan = scan_of(&[&server]);
+    next_keys(&mut scan);
+    let failure = scan.next().wait().expect_err("a gap");
+    assert_eq!((failure.kind(), failure.api_code()), (ErrorKind::Api, Some(ApiCode::FUTURE_REVISION)));
+    assert!(failure.to_string().contains("counted 3 keys in a range, but has sent only 2"), "{failure:?}");
 }
 
 #[test]
@@ -240,8 +228,8 @@ fn a_listing_that_lacks_keys_is_read_once_more() {
     let complete = vec![page(&["/d/a/1"], true, 9), page(&["/d/b", "/d/c"], false, 2)];
     for lacking in [after_the_first_page, after_a_skip] {
         let (always, once) = (serving(lacking.clone()), serving([lacking, complete.clone()].concat()));
-        let list = |server: &ScriptedGrpc| V3.client(&[server.endpoint()]).get("/d/");
-        assert_eq!(list(&always).expect_err("a gap").status, ETCD_ERR_INVALID_RESPONSE);
-        assert_eq!(list(&once).expect("a listing").node.expect("a node").children.len(), 3);
+        let list = |server: &ScriptedGrpc| V3.client(&[server.endpoint()]).keys().get("/d/").wait();
+        assert_eq!(list(&always).expect_err("a gap").kind(), ErrorKind::InvalidResponse);
+        assert_eq!(list(&once).expect("a listing").node().expect("a node").children().len(), 3);
     }
 }

@@ -1,19 +1,15 @@
 //! A private key that was damaged, or given in the wrong place: neither an error nor the log has a piece of it.
 
-use std::ffi::{CString, c_char};
 use std::fs;
-use std::ptr::null;
+use std::path::Path;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use etcd_test_harness::Config;
-use etcd_test_harness::capi::client::config::*;
-use etcd_test_harness::capi::client::log::*;
-use etcd_test_harness::capi::client::tls::*;
+use etcd_client::{Client, Config, LogLevel};
+use etcd_test_clients::{Journal, config_over_v2};
 use etcd_test_support::certificates::keys;
 use etcd_test_support::{TlsFiles, wait_until};
 
-use crate::log::Journal;
 use crate::secrets::{assert_hidden, texts};
 use crate::tls_files::closing;
 
@@ -58,68 +54,35 @@ fn damaged(key: &str) -> Vec<(&'static str, Vec<u8>)> {
 }
 
 /// Where a key can be given, rightly or not.
-type Place = (&'static str, fn(*mut etcd_config, &Given<'_>) -> i32);
+type Place = (&'static str, fn(Config, &Given<'_>) -> Config);
 
 struct Given<'a> {
     text: &'a [u8],
-    path: CString,
-    /// The text for a function that wants a path.
-    text_as_path: CString,
+    path: &'a Path,
     certificate: &'a str,
-    certificate_path: CString,
-}
-
-impl Given<'_> {
-    fn text(&self) -> (*const c_char, usize) {
-        (self.text.as_ptr().cast(), self.text.len())
-    }
+    certificate_path: &'a str,
 }
 
 const PLACES: [Place; 12] = [
-    // SAFETY of all: the configuration is alive, texts and paths live for the call.
-    ("etcd_config_add_ca_pem", |config, given| unsafe {
-        let (text, len) = given.text();
-        etcd_config_add_ca_pem(config, text, len)
-    }),
-    ("etcd_config_set_client_cert_pem, key", |config, given| unsafe {
-        let (text, len) = given.text();
-        let certificate = given.certificate;
-        etcd_config_set_client_cert_pem(config, certificate.as_ptr().cast(), certificate.len(), text, len)
-    }),
-    ("etcd_config_set_client_cert_pem, both", |config, given| unsafe {
-        let (text, len) = given.text();
-        etcd_config_set_client_cert_pem(config, text, len, text, len)
-    }),
-    ("etcd_config_add_ca_file", |config, given| unsafe { etcd_config_add_ca_file(config, given.path.as_ptr()) }),
-    ("etcd_config_set_client_cert_files, key", |config, given| unsafe {
-        etcd_config_set_client_cert_files(config, given.certificate_path.as_ptr(), given.path.as_ptr())
-    }),
-    ("etcd_config_set_client_cert_files, both", |config, given| unsafe {
-        etcd_config_set_client_cert_files(config, given.path.as_ptr(), null())
-    }),
-    ("etcd_config_add_ca_file, the text", |config, given| unsafe {
-        etcd_config_add_ca_file(config, given.text_as_path.as_ptr())
-    }),
-    ("etcd_config_set_client_cert_files, key, the text", |config, given| unsafe {
-        etcd_config_set_client_cert_files(config, given.certificate_path.as_ptr(), given.text_as_path.as_ptr())
-    }),
-    ("etcd_config_set_client_cert_files, both, the text", |config, given| unsafe {
-        etcd_config_set_client_cert_files(config, given.text_as_path.as_ptr(), null())
-    }),
-    ("etcd_config_add_endpoint", |config, given| unsafe {
-        etcd_config_add_endpoint(config, given.text_as_path.as_ptr())
-    }),
-    ("etcd_config_set_proxy", |config, given| unsafe { etcd_config_set_proxy(config, given.text_as_path.as_ptr()) }),
-    ("etcd_config_set_server_name", |config, given| unsafe {
-        etcd_config_set_server_name(config, given.text_as_path.as_ptr())
-    }),
+    ("ca_pem", |config, given| config.set("ca_pem", given.text)),
+    ("key_pem", |config, given| config.set("cert_pem", given.certificate).set("key_pem", given.text)),
+    ("cert_pem and key_pem", |config, given| config.set("cert_pem", given.text).set("key_pem", given.text)),
+    ("ca_file", |config, given| config.ca_file(given.path)),
+    ("key_file", |config, given| config.client_cert_files(given.certificate_path, given.path)),
+    ("cert_file", |config, given| config.set("cert_file", given.path.as_os_str().as_encoded_bytes())),
+    ("ca_file, the text", |config, given| config.set("ca_file", given.text)),
+    ("key_file, the text", |config, given| config.set("cert_file", given.certificate_path).set("key_file", given.text)),
+    ("cert_file, the text", |config, given| config.set("cert_file", given.text)),
+    ("endpoints", |config, given| config.set("endpoints", given.text)),
+    ("proxy", |config, given| config.set("proxy", given.text)),
+    ("server_name", |config, given| config.set("server_name", given.text)),
 ];
 
 #[test]
 fn no_piece_of_a_damaged_key_is_told() {
     let files = TlsFiles::new();
     let path = files.directory().join("damaged");
-    let c = |text: &[u8]| CString::new(text.split(|byte| *byte == 0).next().unwrap_or_default()).expect("text");
+    let certificate_path = files.client_paths().0;
     for key in
         [keys::P256_SEC1, keys::P256_PKCS8, keys::RSA_PKCS1, keys::RSA_ENCRYPTED_PKCS1, keys::RSA_ENCRYPTED_PKCS8]
     {
@@ -127,18 +90,14 @@ fn no_piece_of_a_damaged_key_is_told() {
             fs::write(&path, &text).expect("write a file");
             let given = Given {
                 text: &text,
-                path: c(path.as_os_str().as_encoded_bytes()),
-                text_as_path: c(&text),
+                path: &path,
                 certificate: &files.client().certificate,
-                certificate_path: c(files.client_paths().0.as_bytes()),
+                certificate_path: &certificate_path,
             };
             let told = PLACES.into_iter().flat_map(|(place, give)| {
                 let journal = Journal::new();
-                let config = journal.on(Config::over_v2(&[]), ETCD_LOG_DEBUG).change(|config| {
-                    give(config, &given);
-                    0
-                });
-                let refused = config.client().err().iter().flat_map(texts).collect::<Vec<_>>();
+                let config = give(journal.on(config_over_v2(&[]), LogLevel::Debug), &given);
+                let refused = Client::new(config).err().iter().flat_map(texts).collect::<Vec<_>>();
                 let logged = journal.lines().into_iter().map(|line| line.1);
                 refused.into_iter().chain(logged).map(move |text| format!("{place}: {text}")).collect::<Vec<_>>()
             });
@@ -155,9 +114,9 @@ fn no_piece_of_a_key_is_told_that_is_damaged_under_a_running_client() {
     let key = &files.client().key;
     let clients = damaged(key).into_iter().enumerate().map(|(number, (how, text))| {
         let (journal, path) = (Journal::new(), files.write(&format!("{number}.key"), key));
-        let config = Config::over_v2(&[]).endpoints(&[server.https()]).ca_file(&files.ca_path());
-        let config = config.client_cert_files(&files.client_paths().0, Some(&path));
-        (journal.on(config, ETCD_LOG_DEBUG).build(), journal, path, how, text)
+        let config = config_over_v2(&[]).endpoints([server.https()]).ca_file(files.ca_path());
+        let config = config.client_cert_files(files.client_paths().0, &path);
+        (Client::new(journal.on(config, LogLevel::Debug)).expect("a client"), journal, path, how, text)
     });
     let clients: Vec<_> = clients.collect();
     for (_, _, path, _, text) in &clients {
@@ -165,7 +124,7 @@ fn no_piece_of_a_key_is_told_that_is_damaged_under_a_running_client() {
     }
     for (client, journal, _, how, _) in &clients {
         wait_until("the file is read again", || {
-            client.get("/a").expect("with the key as it was, or is again");
+            client.keys().get("/a").wait().expect("with the key as it was, or is again");
             journal.lines().iter().any(|line| line.1.starts_with("the TLS certificates"))
         });
         let told: Vec<_> = journal.lines().into_iter().map(|line| line.1).collect();

@@ -1,27 +1,23 @@
 //! Passwords and tokens: whatever a URL looks like and whatever a server repeats, neither an error nor the log has a piece of them.
 
 use std::collections::HashSet;
-use std::ffi::{CString, c_char};
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use etcd_test_harness::capi::client::config::*;
-use etcd_test_harness::capi::client::log::*;
-use etcd_test_harness::{Client, Config, Failure, Watch};
-use etcd_test_support::{ConnectProxy, GrpcReply, Reply, ScriptedGrpc, ScriptedServer, refused_endpoint};
+use etcd_client::{Client, Error, LogLevel, Protocol};
+use etcd_test_clients::{Journal, config, config_over_v2, ms};
+use etcd_test_support::{ConnectProxy, GrpcReply, PrivateDir, Reply, ScriptedGrpc, ScriptedServer, refused_endpoint};
 use serde_json::json;
-
-use crate::log::Journal;
 
 /// So many characters in a row are a piece.
 const PIECE: usize = 8;
 
 /// All texts of an error.
-pub(crate) fn texts(failure: &Failure) -> Vec<String> {
-    let own = [Some(&failure.message), Some(&failure.detail), failure.endpoint.as_ref()];
-    let of_server = [failure.api_message.as_ref(), failure.api_cause.as_ref()];
-    let own = own.into_iter().chain(of_server).flatten().cloned();
-    own.chain(failure.list.iter().flat_map(texts)).collect()
+pub(crate) fn texts(failure: &Error) -> Vec<String> {
+    let shown = [failure.to_string(), format!("{failure:?}")];
+    let parts = [failure.endpoint(), failure.api_message(), failure.api_cause()];
+    let own = shown.into_iter().chain(parts.into_iter().flatten().map(str::to_owned));
+    own.chain(failure.list().flat_map(|cause| texts(&cause))).collect()
 }
 
 /// No text has a piece of the secret, however its lines are broken.
@@ -39,7 +35,7 @@ pub(crate) fn assert_hidden(secret: &str, texts: &[String], how: &str) {
 const USER: &str = "monitoring-user";
 const PASSWORD: &str = "correct-horse-battery";
 
-/// `U` is the user, `P` the password, and `H` an address of this machine with no listener.
+/// `U` is the user, `P` the password, `H` an address of this machine with no listener, and `S` a path with none.
 const URLS: [&str; 29] = [
     "http://U:P@H",
     "https://U:P@H",
@@ -69,37 +65,31 @@ const URLS: [&str; 29] = [
     "http://U:P @H",
     "http://U:P%40H",
     "http://U%3AP%40H",
-    "unix://U:P@/run/etcd.sock",
+    "unix://U:P@S",
 ];
 
 #[test]
 fn no_piece_of_a_user_or_password_in_a_url_is_told_however_malformed_it_is() {
     let nobody = refused_endpoint();
+    let directory = PrivateDir::on_disk();
+    let socket = directory.path().join("etcd.sock").display().to_string();
     for form in URLS {
         let address = nobody.endpoint().replace("http://", "");
-        let url = form.replace('H', &address).replace('U', USER).replace('P', PASSWORD);
-        let c_url = CString::new(url.as_str()).expect("text");
+        let url = form.replace('H', &address).replace('U', USER).replace('P', PASSWORD).replace('S', &socket);
         let journal = Journal::new();
-        let config = || journal.on(Config::over_v2(&[]), ETCD_LOG_DEBUG);
-        let with = |set: unsafe extern "C" fn(*mut etcd_config, *const c_char) -> i32| {
-            config().change(|config| {
-                // SAFETY: the configuration is alive, the string lives for the call.
-                unsafe { set(config, c_url.as_ptr()) };
-                0
-            })
-        };
-        let (endpoint, proxy) = (with(etcd_config_add_endpoint), with(etcd_config_set_proxy));
-        let proxy = proxy.endpoints(&["http://etcd.invalid:2379".to_owned()]);
-        let client = config().endpoints(&[nobody.endpoint()]).build();
+        let config = || journal.on(config_over_v2(&[]), LogLevel::Debug);
+        let endpoint = config().endpoints([&url]);
+        let proxy = config().set("proxy", &url).endpoints(["http://etcd.invalid:2379"]);
+        let client = Client::new(config().endpoints([nobody.endpoint()])).expect("a client");
         let failures = [
-            endpoint.client().and_then(|client| client.get("/a").map(drop)).err(),
-            proxy.client().and_then(|client| client.get("/a").map(drop)).err(),
-            client.health(Some(&url)).err(),
-            client.members_add(None, &url).err(),
-            client.members_update(None, "1", &[&url]).err(),
-            client.set_endpoints(std::slice::from_ref(&url)).err(),
+            Client::new(endpoint).and_then(|client| client.keys().get("/a").wait().map(drop)).err(),
+            Client::new(proxy).and_then(|client| client.keys().get("/a").wait().map(drop)).err(),
+            client.health(Some(&url)).wait().err(),
+            client.members().add([&url]).wait().err(),
+            client.members().update(1, [&url]).wait().err(),
+            client.set_endpoints([&url]).err(),
         ];
-        let told = failures.iter().flatten().flat_map(texts).chain(client.endpoints());
+        let told = failures.iter().flatten().flat_map(texts).chain(client.endpoints().expect("the endpoints"));
         let told: Vec<_> = told.chain(journal.lines().into_iter().map(|line| line.1)).collect();
         assert!(told.len() > 8, "{form}: {told:?}");
         assert_hidden(PASSWORD, &told, form);
@@ -112,24 +102,24 @@ fn no_piece_of_a_user_or_password_in_a_url_is_told_however_malformed_it_is() {
 
 /// Every call that sends credentials to a server, and two that send another password.
 fn ask_everything(client: &Client, new_password: &str) -> Vec<String> {
-    let watching = || client.watch("/a", &Watch::default())?.next_within(5000).map(drop);
+    let watching = || client.keys().watch("/a")?.next().timeout(ms(5000)).wait().map(drop);
     let failures = [
-        client.auth().user_add("bob", new_password).err(),
-        client.auth().user_change_password("bob", new_password).err(),
-        client.get("/a").err(),
-        client.set("/a", "b").err(),
-        client.create("/a", "b").err(),
-        client.create_in_order("/a", "b", None).err(),
-        client.delete("/a").err(),
-        client.members_list(None).err(),
-        client.members_leader(None).err(),
-        client.auth().status().err(),
-        client.auth().user_list().err(),
-        client.auth().role_list().err(),
-        client.version().err(),
-        client.health(None).err(),
-        client.stats("self").err(),
-        client.sync().err(),
+        client.users().add("bob", new_password).wait().err(),
+        client.users().change_password("bob", new_password).wait().err(),
+        client.keys().get("/a").wait().err(),
+        client.keys().set("/a", "b").wait().err(),
+        client.keys().create("/a", "b").wait().err(),
+        client.keys().create_in_order("/a", "b").wait().err(),
+        client.keys().delete("/a").wait().err(),
+        client.members().list().wait().err(),
+        client.members().leader().wait().err(),
+        client.auth().is_enabled().wait().err(),
+        client.users().list().wait().err(),
+        client.roles().list().wait().err(),
+        client.version().wait().err(),
+        client.health(None).wait().err(),
+        client.stats("self").wait().err(),
+        client.sync().wait().err(),
         watching().err(),
     ];
     failures.iter().flatten().flat_map(texts).collect()
@@ -169,9 +159,9 @@ fn no_piece_of_a_password_is_told_that_a_server_or_proxy_of_v2_repeats() {
             });
             let user = format!("{}:{}", encode(USER), encode(of_proxy));
             let journal = Journal::new();
-            let config = Config::new(&["http://etcd.invalid:2379".to_owned()]).protocol(ETCD_PROTOCOL_V2);
-            let config = config.proxy(Some(&format!("http://{user}@{}", server.address()))).credentials(USER, own);
-            let mut told = ask_everything(&journal.on(config, ETCD_LOG_DEBUG).build(), new);
+            let config = config(&["http://etcd.invalid:2379".to_owned()]).protocol(Protocol::V2);
+            let config = config.set("proxy", format!("http://{user}@{}", server.address())).credentials(USER, own);
+            let mut told = ask_everything(&Client::new(journal.on(config, LogLevel::Debug)).expect("a client"), new);
             told.extend(journal.lines().into_iter().map(|line| line.1));
             for secret in secrets.iter().chain(&encoded) {
                 assert_hidden(secret, &told, &format!("answer {number}"));
@@ -201,8 +191,8 @@ fn no_piece_of_a_password_or_token_is_told_that_a_server_of_v3_repeats() {
             GrpcReply::refusal(code, &format!("etcdserver: invalid auth token: {token} {PASSWORD} {NEW} {PASSWORD}"))
         });
         let journal = Journal::new();
-        let config = Config::new(&[server.endpoint()]).protocol(ETCD_PROTOCOL_V3).credentials(USER, PASSWORD);
-        let mut told = ask_everything(&journal.on(config, ETCD_LOG_DEBUG).build(), NEW);
+        let config = config(&[server.endpoint()]).protocol(Protocol::V3).credentials(USER, PASSWORD);
+        let mut told = ask_everything(&Client::new(journal.on(config, LogLevel::Debug)).expect("a client"), NEW);
         told.extend(journal.lines().into_iter().map(|line| line.1));
         for secret in [TOKEN, PASSWORD] {
             assert_hidden(secret, &told, &format!("code {code}"));
@@ -215,9 +205,10 @@ fn no_piece_of_a_password_is_told_that_a_tunnel_repeats() {
     let encoded = STANDARD.encode(format!("{USER}:{PASSWORD}"));
     let answer = format!("HTTP/1.1 403 {encoded} {PASSWORD}\r\n\r\n").leak();
     let proxy = ConnectProxy::answering(answer, None);
-    let config = Config::over_v2(&[]).endpoints(&["https://etcd.invalid:2379".to_owned()]);
-    let client = config.proxy(Some(&format!("http://{USER}:{PASSWORD}@{}", proxy.address()))).build();
-    let told = texts(&client.get("/a").expect_err("no tunnel"));
+    let config = config_over_v2(&[]).endpoints(["https://etcd.invalid:2379"]);
+    let client =
+        Client::new(config.set("proxy", format!("http://{USER}:{PASSWORD}@{}", proxy.address()))).expect("a client");
+    let told = texts(&client.keys().get("/a").wait().expect_err("no tunnel"));
     assert_hidden(PASSWORD, &told, "the password");
     assert_hidden(&encoded, &told, "as it was sent");
 }

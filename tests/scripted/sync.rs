@@ -6,14 +6,11 @@ use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_client::capi::client::config::ETCD_SELECT_LEADER;
-use etcd_client::capi::client::log::ETCD_LOG_INFO;
-use etcd_client::capi::status::*;
-use etcd_test_harness::{Client, Context};
+use etcd_client::{Client, Context, ErrorKind, LogLevel};
+use etcd_test_clients::{Journal, client_over_v2, kinds, ms};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Gate, HangingListener, Place, Reply, Request, ScriptedServer, refused_endpoint, wait_until};
 
-use crate::log::Journal;
 use crate::member::Does::{self, *};
 use crate::member::Protocol::V2;
 use crate::member::v2::member;
@@ -44,15 +41,19 @@ fn the_endpoints_become_the_client_urls_of_all_members(protocol: Protocol) {
     let lists = vec![urls[..2].to_vec(), Vec::new(), urls[1..].to_vec()];
     let member = listing(protocol, move || Lists(lists.clone(), 0));
     let client = protocol.client_of([&member]);
-    client.sync().expect("a sync");
-    let endpoints = client.endpoints();
+    client.sync().wait().expect("a sync");
+    let endpoints = client.endpoints().expect("the endpoints");
     assert_eq!(sorted(endpoints[..3].to_vec()), sorted(urls.to_vec()));
     assert_eq!(endpoints[3], member.endpoint(), "the configured one stays as the last resort");
     assert_eq!(member.asked(), [Asked::Members]);
-    client.get("/k").expect("an advertised endpoint answers");
+    client.keys().get("/k").wait().expect("an advertised endpoint answers");
     assert_eq!((member.calls(), others.iter().map(Member::calls).sum::<usize>()), (0, 1));
     client.set_endpoints(&urls[..1]).expect("set");
-    assert_eq!(client.endpoints(), urls[..1], "endpoints that are set replace what a sync found");
+    assert_eq!(
+        client.endpoints().expect("the endpoints"),
+        urls[..1],
+        "endpoints that are set replace what a sync found"
+    );
 }
 
 // TestHTTPClusterClientSyncFail: the list stays.
@@ -60,42 +61,42 @@ fn the_endpoints_become_the_client_urls_of_all_members(protocol: Protocol) {
 fn a_failed_sync_keeps_the_endpoints(protocol: Protocol) {
     let unusable = ["ftp://a", ":", "localhost"].map(str::to_owned).to_vec();
     let cases = [
-        (IsBehindABrokenGateway, ETCD_ERR_CLUSTER),
-        (HangsUp, ETCD_ERR_CLUSTER),
-        (MakesNoSense, ETCD_ERR_INVALID_RESPONSE),
-        (Lists(vec![], 0), ETCD_ERR_NO_ENDPOINTS),
-        (Lists(vec![vec![]], 0), ETCD_ERR_NO_ENDPOINTS),
-        (Lists(vec![unusable], 0), ETCD_ERR_NO_ENDPOINTS),
+        (IsBehindABrokenGateway, ErrorKind::Cluster),
+        (HangsUp, ErrorKind::Cluster),
+        (MakesNoSense, ErrorKind::InvalidResponse),
+        (Lists(vec![], 0), ErrorKind::NoEndpoints),
+        (Lists(vec![vec![]], 0), ErrorKind::NoEndpoints),
+        (Lists(vec![unusable], 0), ErrorKind::NoEndpoints),
     ];
     for (does, status) in cases {
         let member = protocol.member(does);
         let client = protocol.client_of([&member]);
-        let failure = client.sync().expect_err("a sync");
-        assert_eq!(failure.status, status, "{failure:?}");
-        assert_eq!(client.endpoints(), [member.endpoint()]);
+        let failure = client.sync().wait().expect_err("a sync");
+        assert_eq!(failure.kind(), status, "{failure:?}");
+        assert_eq!(client.endpoints().expect("the endpoints"), [member.endpoint()]);
     }
     let refused = refused_endpoint();
     let client = protocol.client(&[refused.endpoint()]);
-    let failure = client.sync().expect_err("nobody answers");
-    assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_CONNECT]));
-    assert_eq!(client.endpoints(), [refused.endpoint()]);
+    let failure = client.sync().wait().expect_err("nobody answers");
+    assert_eq!((failure.kind(), kinds(&failure)), (ErrorKind::Cluster, vec![ErrorKind::Connect]));
+    assert_eq!(client.endpoints().expect("the endpoints"), [refused.endpoint()]);
 }
 
 #[test]
 fn what_is_no_list_of_v2_keeps_the_endpoints_too() {
     let cases = [
-        (Reply::json(200, "{"), ETCD_ERR_INVALID_RESPONSE),
-        (Reply::json(200, "[]"), ETCD_ERR_INVALID_RESPONSE),
-        (Reply::json(200, "{}"), ETCD_ERR_NO_ENDPOINTS),
-        (Reply::json(200, r#"{"members":null}"#), ETCD_ERR_NO_ENDPOINTS),
-        (Reply::v2_off(), ETCD_ERR_API_NOT_SERVED),
+        (Reply::json(200, "{"), ErrorKind::InvalidResponse),
+        (Reply::json(200, "[]"), ErrorKind::InvalidResponse),
+        (Reply::json(200, "{}"), ErrorKind::NoEndpoints),
+        (Reply::json(200, r#"{"members":null}"#), ErrorKind::NoEndpoints),
+        (Reply::v2_off(), ErrorKind::ApiNotServed),
     ];
     for (reply, status) in cases {
         let server = ScriptedServer::always(reply);
-        let client = Client::over_v2(&server.endpoint());
-        let failure = client.sync().expect_err("a sync");
-        assert_eq!(failure.status, status, "{failure:?}");
-        assert_eq!(client.endpoints(), [server.endpoint()]);
+        let client = client_over_v2(&server.endpoint());
+        let failure = client.sync().wait().expect_err("a sync");
+        assert_eq!(failure.kind(), status, "{failure:?}");
+        assert_eq!(client.endpoints().expect("the endpoints"), [server.endpoint()]);
     }
 }
 
@@ -103,9 +104,9 @@ fn what_is_no_list_of_v2_keeps_the_endpoints_too() {
 fn an_advertised_url_that_cannot_be_used_is_left_out_with_a_warning(protocol: Protocol) {
     let (journal, good) = (Journal::new(), protocol.member(Answers));
     let member = advertising(protocol, &["ftp://a".into(), good.endpoint()]);
-    let client = journal.on(protocol.config(&[member.endpoint()]), ETCD_LOG_INFO).build();
-    client.sync().expect("a sync");
-    assert_eq!(client.endpoints(), [good.endpoint(), member.endpoint()]);
+    let client = Client::new(journal.on(protocol.config(&[member.endpoint()]), LogLevel::Info)).expect("a client");
+    client.sync().wait().expect("a sync");
+    assert_eq!(client.endpoints().expect("the endpoints"), [good.endpoint(), member.endpoint()]);
     let lines = journal.lines();
     assert!(lines.iter().any(|(_, line)| line.contains("left out") && line.contains("ftp://a")), "{lines:?}");
 }
@@ -128,10 +129,10 @@ fn a_sync_that_finds_the_same_endpoints_keeps_the_pin(protocol: Protocol) {
     let (members, urls, _) = cluster(protocol);
     let client = protocol.client(&urls);
     for _ in 0..10 {
-        client.sync().expect("a sync");
-        client.get("/k").expect("an answer");
+        client.sync().wait().expect("a sync");
+        client.keys().get("/k").wait().expect("an answer");
     }
-    assert_eq!(client.endpoints(), urls);
+    assert_eq!(client.endpoints().expect("the endpoints"), urls);
     assert_eq!(members.each_ref().map(Member::calls), [10, 0, 0]);
 }
 
@@ -149,9 +150,9 @@ fn a_sync_that_finds_other_endpoints_shuffles_anew(protocol: Protocol) {
     let client = protocol.client_of([&source]);
     let mut first = HashSet::new();
     for _ in 0..40 {
-        client.set_endpoints(&[source.endpoint()]).expect("set");
-        client.sync().expect("a sync");
-        first.insert(client.endpoints()[0].clone());
+        client.set_endpoints([source.endpoint()]).expect("set");
+        client.sync().wait().expect("a sync");
+        first.insert(client.endpoints().expect("the endpoints")[0].clone());
     }
     assert!(first.len() >= 3, "forty draws began with {first:?}");
 }
@@ -162,11 +163,11 @@ fn a_configured_member_that_has_left_loses_the_pin_and_stays_as_the_last_resort(
     let staying = protocol.member(Answers);
     let leaving = advertising(protocol, &[staying.endpoint()]);
     let client = protocol.client_of([&leaving, &staying]);
-    client.get("/k").expect("an answer");
-    client.sync().expect("a sync");
-    client.get("/k").expect("an answer");
+    client.keys().get("/k").wait().expect("an answer");
+    client.sync().wait().expect("a sync");
+    client.keys().get("/k").wait().expect("an answer");
     assert_eq!([leaving.calls(), staying.calls()], [1, 1]);
-    assert_eq!(client.endpoints(), [staying.endpoint(), leaving.endpoint()]);
+    assert_eq!(client.endpoints().expect("the endpoints"), [staying.endpoint(), leaving.endpoint()]);
 }
 
 #[on_both_protocols]
@@ -177,9 +178,9 @@ fn the_member_that_gave_the_list_is_pinned_without_a_second_question(protocol: P
     list.lock().expect("the list").push(vec![staying.endpoint()]);
     let leaving = protocol.member(Answers);
     let client = protocol.client_of([&staying, &leaving]);
-    client.sync().expect("a sync");
+    client.sync().wait().expect("a sync");
     assert_eq!(staying.lists(), 1);
-    client.get("/k").expect("an answer");
+    client.keys().get("/k").wait().expect("an answer");
     assert_eq!([staying.calls(), leaving.calls()], [1, 0]);
 }
 
@@ -187,13 +188,13 @@ fn the_member_that_gave_the_list_is_pinned_without_a_second_question(protocol: P
 #[on_both_protocols]
 fn leader_mode_starts_at_the_leader_over_a_change_of_it(protocol: Protocol) {
     let (members, urls, leader) = cluster(protocol);
-    let client = protocol.config(&urls).selection_mode(ETCD_SELECT_LEADER).build();
+    let client = Client::new(protocol.config(&urls).set("selection", "leader")).expect("a client");
     let mut expected = [0; 3];
     for leading in [1, 2, 0] {
         leader.store(leading, Ordering::SeqCst);
-        client.sync().expect("a sync");
-        assert_eq!(client.endpoints(), urls, "not shuffled");
-        client.get("/k").expect("an answer");
+        client.sync().wait().expect("a sync");
+        assert_eq!(client.endpoints().expect("the endpoints"), urls, "not shuffled");
+        client.keys().get("/k").wait().expect("an answer");
         expected[leading] += 1;
         assert_eq!(members.each_ref().map(Member::calls), expected, "{leading} leads");
     }
@@ -223,11 +224,12 @@ fn leader_mode_without_a_leader_keeps_the_endpoints_and_says_why() {
         });
         // The new list begins with one that cannot name the leader; the configured one can.
         drop(other);
-        let client = Protocol::V2.config(&[server.endpoint()]).selection_mode(ETCD_SELECT_LEADER).build();
-        let failure = client.sync().expect_err("no leader");
-        assert_eq!(failure.status, ETCD_ERR_NO_LEADER_ENDPOINT, "{failure:?}");
-        assert!(!failure.list.is_empty() && failure.message.contains(words), "{words}: {failure:?}");
-        assert_eq!(client.endpoints(), [server.endpoint()]);
+        let client =
+            Client::new(Protocol::V2.config(&[server.endpoint()]).set("selection", "leader")).expect("a client");
+        let failure = client.sync().wait().expect_err("no leader");
+        assert_eq!(failure.kind(), ErrorKind::NoLeaderEndpoint, "{failure:?}");
+        assert!(failure.list().len() > 0 && failure.to_string().contains(words), "{words}: {failure:?}");
+        assert_eq!(client.endpoints().expect("the endpoints"), [server.endpoint()]);
     }
 }
 
@@ -236,16 +238,16 @@ fn advertised_endpoints_that_cannot_be_reached_cost_later_calls_nothing() {
     let (refused, hanging) = (refused_endpoint(), HangingListener::new());
     let member = advertising(V2, &[refused.endpoint(), hanging.endpoint()]);
     let client = V2.client_of([&member]);
-    client.sync().expect("a sync");
-    assert_eq!(client.endpoints().len(), 3);
+    client.sync().wait().expect("a sync");
+    assert_eq!(client.endpoints().expect("the endpoints").len(), 3);
     let at_once = |what: &dyn Fn()| {
         let started = Instant::now();
         what();
         assert!(started.elapsed() < Duration::from_millis(1000), "{:?}", started.elapsed());
     };
-    (0..5).for_each(|_| at_once(&|| drop(client.get("/k").expect("the configured endpoint answers"))));
-    at_once(&|| client.sync().expect("nothing has changed"));
-    client.get("/k").expect("the pin is where it was");
+    (0..5).for_each(|_| at_once(&|| drop(client.keys().get("/k").wait().expect("the configured endpoint answers"))));
+    at_once(&|| client.sync().wait().expect("nothing has changed"));
+    client.keys().get("/k").wait().expect("the pin is where it was");
     assert_eq!(member.calls(), 6);
 }
 
@@ -262,9 +264,9 @@ fn an_advertised_place_where_something_else_answers_is_not_started_at() {
     let gets = |server: &ScriptedServer| {
         server.requests().iter().filter(|request| request.path().starts_with("/v2/keys")).count()
     };
-    let client = Client::over_v2(&server.endpoint());
-    client.sync().expect("a sync");
-    client.get("/k").expect("the configured endpoint answers");
+    let client = client_over_v2(&server.endpoint());
+    client.sync().wait().expect("a sync");
+    client.keys().get("/k").wait().expect("the configured endpoint answers");
     assert_eq!((gets(&server), strangers.iter().map(gets).sum::<usize>()), (1, 0));
 }
 
@@ -282,16 +284,16 @@ fn of_cluster(id: &'static str, advertised: &str) -> ScriptedServer {
 fn a_connection_to_an_advertised_address_begins_with_the_question_whose_it_is() {
     let found = of_cluster("cafe", "http://127.0.0.1:1");
     let server = of_cluster("cafe", &found.endpoint());
-    let client = Client::over_v2(&server.endpoint().replace("http://", "http://u:p@"));
-    client.sync().expect("a sync");
-    (0..3).for_each(|_| drop(client.get("/k").expect("an answer")));
+    let client = client_over_v2(&server.endpoint().replace("http://", "http://u:p@"));
+    client.sync().wait().expect("a sync");
+    (0..3).for_each(|_| drop(client.keys().get("/k").wait().expect("an answer")));
     let first = |request: &Request| (request.path().to_owned(), request.header("authorization").is_some());
     let asked: Vec<_> = found.requests().iter().map(first).collect();
     let (members, key) = ("/v2/members".to_owned(), "/v2/keys/k".to_owned());
     let sync = [(members.clone(), false), (members.clone(), true)];
     assert_eq!(asked, [&sync[..], &vec![(key.clone(), true); 3]].concat(), "once for all that go over it");
     found.close_idle_connections();
-    client.get("/k").expect("an answer");
+    client.keys().get("/k").wait().expect("an answer");
     let asked: Vec<_> = found.requests().iter().skip(5).map(first).collect();
     assert_eq!(asked, [(members, false), (key, true)]);
 }
@@ -301,8 +303,8 @@ fn a_sync_with_little_time_left_does_not_fail_for_want_of_reachable_endpoints(pr
     let hanging = HangingListener::new();
     let member = advertising(protocol, &[hanging.endpoint()]);
     let client = protocol.client_of([&member]);
-    client.sync_with(Some(&Context::with_timeout_ms(600))).expect("in time");
-    client.get_with(Some(&Context::with_timeout_ms(300)), "/k", &Default::default()).expect("at the configured one");
+    client.sync().timeout(ms(600)).wait().expect("in time");
+    client.keys().get("/k").timeout(ms(300)).wait().expect("at the configured one");
 }
 
 // In the middle of the connecting that follows the answer, or of the wait for the answer.
@@ -311,17 +313,17 @@ fn a_cancelled_sync_ends_at_once_and_changes_nothing(protocol: Protocol) {
     let hanging = HangingListener::new();
     for member in [advertising(protocol, &[hanging.endpoint()]), protocol.member(IsSilent)] {
         let client = protocol.client_of([&member]);
-        let context = Context::with_timeout_ms(60_000);
+        let context = Context::with_timeout(ms(60_000));
         thread::scope(|scope| {
-            let syncing = scope.spawn(|| client.sync_with(Some(&context)).expect_err("cancelled"));
+            let syncing = scope.spawn(|| client.sync().context(&context).wait().expect_err("cancelled"));
             wait_until("it is asked", || member.lists() > 0);
             thread::sleep(Duration::from_millis(100));
             let started = Instant::now();
             context.cancel();
-            assert_eq!(syncing.join().expect("the sync").status, ETCD_ERR_CANCELED);
+            assert_eq!(syncing.join().expect("the sync").kind(), ErrorKind::Canceled);
             assert!(started.elapsed() < Duration::from_millis(1000), "{:?}", started.elapsed());
         });
-        assert_eq!(client.endpoints(), [member.endpoint()]);
+        assert_eq!(client.endpoints().expect("the endpoints"), [member.endpoint()]);
     }
 }
 
@@ -332,21 +334,21 @@ fn endpoints_set_while_a_sync_runs_win(protocol: Protocol) {
     let client = protocol.client_of([&member]);
     let mine = protocol.member(Answers);
     thread::scope(|scope| {
-        let syncing = scope.spawn(|| client.sync());
+        let syncing = scope.spawn(|| client.sync().wait());
         wait_until("it is asked", || member.lists() > 0);
-        client.set_endpoints(&[mine.endpoint()]).expect("set");
+        client.set_endpoints([mine.endpoint()]).expect("set");
         gate.open();
         syncing.join().expect("the thread").expect("the sync itself is fine");
     });
-    assert_eq!(client.endpoints(), [mine.endpoint()]);
+    assert_eq!(client.endpoints().expect("the endpoints"), [mine.endpoint()]);
 }
 
 #[test]
 fn credentials_in_the_url_of_the_only_endpoint_go_along_to_what_it_advertises() {
     let other = ScriptedServer::always(success());
     let member = advertising(Protocol::V2, &[other.endpoint()]);
-    let client = Client::over_v2(&member.endpoint().replace("http://", "http://u:p@"));
-    client.sync().expect("a sync");
-    client.get("/k").expect("an answer");
+    let client = client_over_v2(&member.endpoint().replace("http://", "http://u:p@"));
+    client.sync().wait().expect("a sync");
+    client.keys().get("/k").wait().expect("an answer");
     assert_eq!(other.requests()[0].header("authorization"), Some("Basic dTpw"));
 }

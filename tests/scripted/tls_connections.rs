@@ -5,8 +5,8 @@ use std::net::Shutdown;
 use std::thread;
 use std::time::Duration;
 
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config};
+use etcd_client::{Client, Config, ErrorKind, Outcome};
+use etcd_test_clients::{config_over_v2, kinds, ms};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::certificates::LOCAL_NAMES;
 use etcd_test_support::relay::Mode;
@@ -25,11 +25,11 @@ pub(crate) fn server(behave: impl Fn(usize, TlsStream) + Send + Sync + 'static) 
 }
 
 pub(crate) fn client(authority: &Authority, server: &RawServer) -> Client {
-    trusting(authority, server).build()
+    Client::new(trusting(authority, server)).expect("a client")
 }
 
 pub(crate) fn trusting(authority: &Authority, server: &RawServer) -> Config {
-    Config::over_v2(&[]).endpoints(&[server.https()]).ca_pem(authority.pem())
+    config_over_v2(&[]).endpoints([server.https()]).set("ca_pem", authority.pem())
 }
 
 fn close(mut stream: TlsStream) {
@@ -41,9 +41,9 @@ fn close(mut stream: TlsStream) {
 #[on_both_protocols]
 fn one_thread_uses_one_connection_and_one_handshake(protocol: Protocol) {
     let (authority, member) = protocol.trusted_member(Answers);
-    let client = protocol.trusting(&authority, &[member.endpoint()]).build();
+    let client = Client::new(protocol.trusting(&authority, &[member.endpoint()])).expect("a client");
     for _ in 0..20 {
-        client.create("/foo", "bar").expect("answered");
+        client.keys().create("/foo", "bar").wait().expect("answered");
     }
     assert_eq!(member.front.connections(), 1);
 }
@@ -51,9 +51,10 @@ fn one_thread_uses_one_connection_and_one_handshake(protocol: Protocol) {
 #[on_both_protocols]
 fn sessions_are_resumed_by_every_thread_of_a_client(protocol: Protocol) {
     let (authority, member) = protocol.trusted_member(HangsUpAt(Place::End));
-    let client = protocol.trusting(&authority, &[member.endpoint()]).build();
+    let client = Client::new(protocol.trusting(&authority, &[member.endpoint()])).expect("a client");
     for _ in 0..3 {
-        thread::scope(|scope| scope.spawn(|| client.get("/foo").expect("answered")).join().map(drop)).expect("ran");
+        thread::scope(|scope| scope.spawn(|| client.keys().get("/foo").wait().expect("answered")).join().map(drop))
+            .expect("ran");
         member.front.wait_for_ended(member.front.connections());
     }
     let kinds: Vec<_> = member.front.handshakes().iter().map(|kind| format!("{kind:?}")).collect();
@@ -68,9 +69,9 @@ fn a_connection_that_the_server_closed_while_it_rested_fails_no_write(protocol: 
     for says_goodbye in [true, false] {
         let config = identity.server_config(None);
         let member = protocol.tls_member_that_ends(config, HangsUpAt(Place::End), says_goodbye);
-        let client = protocol.trusting(&authority, &[member.endpoint()]).build();
+        let client = Client::new(protocol.trusting(&authority, &[member.endpoint()])).expect("a client");
         for number in 1..=5 {
-            client.create("/foo", "bar").expect("a fresh connection");
+            client.keys().create("/foo", "bar").wait().expect("a fresh connection");
             assert_eq!(member.front.connections(), number);
             member.front.wait_for_ended(number);
         }
@@ -91,7 +92,7 @@ fn session_tickets_that_come_late_do_not_make_a_connection_dead() {
     });
     let client = client(&authority, &server);
     for _ in 0..20 {
-        client.create("/foo", "bar").expect("answered");
+        client.keys().create("/foo", "bar").wait().expect("answered");
         thread::sleep(Duration::from_millis(3));
     }
     assert_eq!(server.connections(), 1, "it was not dead");
@@ -102,10 +103,10 @@ fn an_end_without_close_notify_in_the_middle_of_an_answer_is_a_cut_answer(protoc
     let authority = Authority::new("tests");
     let config = authority.server(&LOCAL_NAMES).server_config(None);
     let member = protocol.tls_member_that_ends(config, HangsUpAt(Place::MidBody), false);
-    let client = protocol.trusting(&authority, &[member.endpoint()]).build();
-    let failure = client.create("/foo", "bar").expect_err("cut off");
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_IO, ETCD_MAYBE_APPLIED), "{failure:?}");
-    assert!(failure.message.contains("in the middle of the answer"), "{failure:?}");
+    let client = Client::new(protocol.trusting(&authority, &[member.endpoint()])).expect("a client");
+    let failure = client.keys().create("/foo", "bar").wait().expect_err("cut off");
+    assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::Io, Outcome::MaybeApplied), "{failure:?}");
+    assert!(failure.to_string().contains("in the middle of the answer"), "{failure:?}");
 }
 
 #[test]
@@ -117,8 +118,8 @@ fn a_body_up_to_the_end_of_the_connection_is_cut_without_close_notify() {
             let _ = stream.sock.shutdown(Shutdown::Both);
         }
     });
-    let failure = client(&authority, &server).create("/foo", "bar").expect_err("cut off");
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_IO, ETCD_MAYBE_APPLIED), "{failure:?}");
+    let failure = client(&authority, &server).keys().create("/foo", "bar").wait().expect_err("cut off");
+    assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::Io, Outcome::MaybeApplied), "{failure:?}");
 }
 
 #[on_both_protocols]
@@ -128,21 +129,22 @@ fn a_handshake_that_is_cut_at_any_byte_sends_nothing(protocol: Protocol) {
         let (authority, whole) = protocol.trusted_member(Answers);
         let cutter = Relay::to(whole.endpoint());
         cutter.set_mode(Mode::CutAfter(length));
-        let client = protocol.trusting(&authority, &[cutter.endpoint()]).build();
-        let failure = client.create("/foo", "bar").expect_err("cut off");
-        assert_eq!(failure.statuses(), [ETCD_ERR_TLS], "{length}: {failure:?}");
-        assert_eq!(failure.outcome, ETCD_NOT_APPLIED, "{length}");
+        let client = Client::new(protocol.trusting(&authority, &[cutter.endpoint()])).expect("a client");
+        let failure = client.keys().create("/foo", "bar").wait().expect_err("cut off");
+        assert_eq!(kinds(&failure), [ErrorKind::Tls], "{length}: {failure:?}");
+        assert_eq!(failure.outcome(), Outcome::NotApplied, "{length}");
         let words = if length == 0 { "at the first TLS message" } else { "in the middle of the TLS handshake" };
-        assert!(failure.message.contains(words), "{length}: {failure:?}");
+        assert!(failure.to_string().contains(words), "{length}: {failure:?}");
     }
 }
 
 #[on_both_protocols]
 fn a_server_that_never_answers_the_handshake_costs_no_more_than_the_deadline(protocol: Protocol) {
     let silent = RawServer::start(|_, stream| etcd_test_support::tls_server::wait_for_close(&stream));
-    let client = protocol.trusting_raw(&Authority::new("tests"), &silent).connect_timeout_ms(200).build();
-    let failure = client.create("/foo", "bar").expect_err("silence");
-    assert_eq!((failure.statuses(), failure.outcome), (vec![ETCD_ERR_CONNECT], ETCD_NOT_APPLIED), "{failure:?}");
+    let client = Client::new(protocol.trusting_raw(&Authority::new("tests"), &silent).connect_timeout(ms(200)))
+        .expect("a client");
+    let failure = client.keys().create("/foo", "bar").wait().expect_err("silence");
+    assert_eq!((kinds(&failure), failure.outcome()), (vec![ErrorKind::Connect], Outcome::NotApplied), "{failure:?}");
 }
 
 // SIGPIPE has its default action in a program that is not Rust's: tests/abi/capi/tls.rs checks that too.
@@ -156,22 +158,23 @@ fn a_server_that_closes_while_a_large_write_goes_out_fails_the_call_and_no_more(
         }
         drop(stream.write_all(protocol.greeting()).and_then(|()| stream.read_exact(&mut [0; 1000])));
     });
-    let client = protocol.trusting_raw(&authority, &closing).build();
+    let client = Client::new(protocol.trusting_raw(&authority, &closing)).expect("a client");
     let failure = write_once(&client, &"x".repeat(2 << 20)).expect_err("closed");
     let expected = match protocol {
-        Protocol::V2 => (ETCD_ERR_IO, ETCD_MAYBE_APPLIED),
+        Protocol::V2 => (ErrorKind::Io, Outcome::MaybeApplied),
         // Flow control has held its end back.
-        Protocol::V3 => (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED),
+        Protocol::V3 => (ErrorKind::Cluster, Outcome::NotApplied),
     };
-    assert_eq!((failure.status, failure.outcome), expected, "{failure:?}");
+    assert_eq!((failure.kind(), failure.outcome()), expected, "{failure:?}");
 }
 
 #[on_both_protocols]
 fn nothing_of_a_request_is_ever_seen_on_the_wire(protocol: Protocol) {
     let (authority, member) = protocol.trusted_member(Answers);
     let tap = Relay::to(member.endpoint());
-    let client = protocol.trusting(&authority, &[tap.endpoint()]).credentials("user", "secret").build();
-    client.set("/keyname", "valuetext").expect("answered");
+    let client =
+        Client::new(protocol.trusting(&authority, &[tap.endpoint()]).credentials("user", "secret")).expect("a client");
+    client.keys().set("/keyname", "valuetext").wait().expect("answered");
     drop(client);
     let bytes = tap.sent();
     assert_eq!(bytes[..2], [22, 3], "a TLS handshake");
@@ -186,8 +189,8 @@ fn a_redirect_may_lead_from_plain_text_to_tls_and_never_back() {
     use etcd_test_support::{Reply, ScriptedServer};
     let (authority, encrypted) = server(|_, mut stream| answer_all(&mut stream));
     let up = ScriptedServer::always(Reply::new(307).header("Location", &format!("{}/x", encrypted.https())));
-    let config = Config::over_v2(&[up.endpoint()]).ca_pem(authority.pem());
-    config.build().set("/foo", "bar").expect("followed");
+    let config = config_over_v2(&[up.endpoint()]).set("ca_pem", authority.pem());
+    Client::new(config).expect("a client").keys().set("/foo", "bar").wait().expect("followed");
     assert_eq!(encrypted.connections(), 1);
 
     let plain = ScriptedServer::always(Reply::new(200));
@@ -198,7 +201,7 @@ fn a_redirect_may_lead_from_plain_text_to_tls_and_never_back() {
             close(stream);
         }
     });
-    let failure = client(&authority, &down).create("/foo", "bar").expect_err("a downgrade");
-    assert_eq!(failure.statuses(), [ETCD_ERR_BAD_REDIRECT], "{failure:?}");
+    let failure = client(&authority, &down).keys().create("/foo", "bar").wait().expect_err("a downgrade");
+    assert_eq!(kinds(&failure), [ErrorKind::BadRedirect], "{failure:?}");
     assert_eq!(plain.connections(), 0);
 }

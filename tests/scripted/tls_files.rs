@@ -3,23 +3,18 @@
 use std::fs;
 use std::os::unix::fs::symlink;
 
-use etcd_test_harness::Config;
-use etcd_test_harness::capi::client::log::*;
-use etcd_test_harness::capi::client::tls::*;
-use etcd_test_harness::capi::client::{etcd_client_free, etcd_client_new};
-use etcd_test_harness::capi::status::*;
+use etcd_client::{Client, Config, ErrorKind, LogLevel};
+use etcd_test_clients::{Journal, config_over_v2, kinds};
 use etcd_test_support::certificates::{LOCAL_NAMES, keys};
 use etcd_test_support::tls_server::{ANSWER, answer_all, read_request};
 use etcd_test_support::{Authority, RawServer, TlsFiles, wait_until};
 
-use crate::log::Journal;
-
 /// Why a client cannot be made.
 fn refused(config: Config) -> String {
-    let failure = config.client().err().expect("refused");
-    assert_eq!(failure.status, ETCD_ERR_TLS, "{failure:?}");
-    assert!(!failure.message.contains('\n'), "{failure:?}");
-    failure.message
+    let failure = Client::new(config).expect_err("refused");
+    assert_eq!(failure.kind(), ErrorKind::Tls, "{failure:?}");
+    assert!(!failure.to_string().contains('\n'), "{failure:?}");
+    failure.to_string()
 }
 
 #[test]
@@ -40,11 +35,11 @@ fn a_ca_file_that_cannot_be_used_is_refused_when_the_client_is_made() {
     ];
     for (name, content, words) in cases {
         let path = files.write(name, content);
-        let message = refused(Config::over_v2(&[]).ca_file(&path));
+        let message = refused(config_over_v2(&[]).ca_file(&path));
         assert!(message.contains(&path) && message.contains(words), "{message}");
     }
     for path in ["/no/such/file.pem", "/dev/zero", "/tmp"] {
-        let message = refused(Config::over_v2(&[]).ca_file(path));
+        let message = refused(config_over_v2(&[]).ca_file(path));
         assert!(message.contains(path), "{message}");
     }
 }
@@ -65,51 +60,34 @@ fn a_client_certificate_that_cannot_be_used_is_refused_when_the_client_is_made()
     ];
     for (name, content, words) in cases {
         let path = files.write(name, content);
-        let message = refused(Config::over_v2(&[]).client_cert_files(&certificate, Some(&path)));
+        let message = refused(config_over_v2(&[]).client_cert_files(&certificate, &path));
         assert!(message.contains(&path) && message.contains(words), "{message}");
     }
-    let message = refused(Config::over_v2(&[]).client_cert_files(&key, Some(&key)));
+    let message = refused(config_over_v2(&[]).client_cert_files(&key, &key));
     assert!(message.contains("holds no certificate"), "{message}");
-    let message = refused(Config::over_v2(&[]).client_cert_files(&certificate, None));
+    let message = refused(config_over_v2(&[]).set("cert_file", &certificate));
     assert!(message.contains("holds no private key"), "{message}");
-    Config::over_v2(&[]).client_cert_files(&certificate, Some(&key)).build();
+    Client::new(config_over_v2(&[]).client_cert_files(&certificate, &key)).expect("a client");
 }
 
 #[test]
-fn texts_that_cannot_be_used_are_refused_at_once() {
+fn texts_that_cannot_be_used_are_refused_before_any_call() {
     let files = TlsFiles::new();
     let (ca, good) = (files.authority().pem(), files.client());
-    let pem = |config, text: &str| {
-        // SAFETY: the configuration is alive, the text lives for the call.
-        unsafe { etcd_config_add_ca_pem(config, text.as_ptr().cast(), text.len()) }
-    };
-    let both = |config, certificate: &str, key: &str| {
-        let (certificate, key) = (certificate.as_bytes(), key.as_bytes());
-        let (cert, cert_len, key, key_len) = (certificate.as_ptr(), certificate.len(), key.as_ptr(), key.len());
-        // SAFETY: the configuration is alive, the texts live for the call.
-        unsafe { etcd_config_set_client_cert_pem(config, cert.cast(), cert_len, key.cast(), key_len) }
-    };
-    let check = |config| {
-        for text in ["", "nonsense", &good.key] {
-            assert_eq!(pem(config, text), ETCD_ERR_INVALID_ARGUMENT, "{text}");
-        }
-        assert_eq!(pem(config, ca), ETCD_OK);
-        for key in [keys::P256_SEC1, keys::RSA_ENCRYPTED_PKCS8, "", ca] {
-            assert_eq!(both(config, &good.certificate, key), ETCD_ERR_INVALID_ARGUMENT, "{key}");
-        }
-        assert_eq!(both(config, &good.certificate, &good.key), ETCD_OK);
-        // SAFETY: the configuration is alive, the strings are literals.
-        unsafe {
-            assert_eq!(etcd_config_set_server_name(config, c"not a name".as_ptr()), ETCD_ERR_INVALID_ARGUMENT);
-            assert_eq!(etcd_config_set_server_name(config, c"".as_ptr()), ETCD_OK);
-            assert_eq!(etcd_config_add_ca_file(config, c"".as_ptr()), ETCD_ERR_INVALID_ARGUMENT);
-            let (null, path) = (std::ptr::null(), c"/key".as_ptr());
-            assert_eq!(etcd_config_set_client_cert_files(config, null, path), ETCD_ERR_INVALID_ARGUMENT);
-            assert_eq!(etcd_config_set_client_cert_files(config, null, null), ETCD_OK);
-        }
-        0
-    };
-    Config::over_v2(&[]).change(check).build();
+    let config = || config_over_v2(&[]);
+    for text in ["nonsense", &good.key] {
+        let failure = config().set("ca_pem", text).check().expect_err(text);
+        assert_eq!(failure.kind(), ErrorKind::InvalidArgument, "{text}");
+    }
+    let with_key = |key: &str| config().set("cert_pem", &good.certificate).set("key_pem", key);
+    for key in [keys::P256_SEC1, keys::RSA_ENCRYPTED_PKCS8, "", ca] {
+        assert_eq!(Client::new(with_key(key)).expect_err(key).kind(), ErrorKind::InvalidArgument, "{key}");
+    }
+    let failure = config().set("server_name", "not a name").check().expect_err("no name");
+    assert_eq!(failure.kind(), ErrorKind::InvalidArgument);
+    let failure = Client::new(config().set("key_file", files.client_paths().1)).expect_err("no certificate");
+    assert_eq!(failure.kind(), ErrorKind::InvalidArgument);
+    Client::new(with_key(&good.key).set("ca_pem", ca).set("server_name", "")).expect("a client");
 }
 
 #[test]
@@ -119,13 +97,15 @@ fn pem_is_read_as_editors_write_it() {
     let server = closing(files.authority(), None);
     let of_two_files = format!("\u{feff}{}\u{feff}{ca}", other.pem());
     for text in [format!("\u{feff}{ca}"), of_two_files, ca.replace('\n', "\r\n")] {
-        let config = || Config::over_v2(&[]).endpoints(&[server.https()]);
-        config().ca_pem(&text).build().get("/a").expect("a text");
-        config().ca_file(&files.write("other.pem", &text)).build().get("/a").expect("a file");
+        let config = || config_over_v2(&[]).endpoints([server.https()]);
+        let client = Client::new(config().set("ca_pem", &text)).expect("a client");
+        client.keys().get("/a").wait().expect("a text");
+        let client = Client::new(config().ca_file(files.write("other.pem", &text))).expect("a client");
+        client.keys().get("/a").wait().expect("a file");
     }
     let with_mark = |text: &str| format!("\u{feff}{text}");
     let (certificate, key) = (with_mark(&files.client().certificate), with_mark(&files.client().key));
-    Config::over_v2(&[]).client_cert_pem(&certificate, &key).build();
+    Client::new(config_over_v2(&[]).set("cert_pem", &certificate).set("key_pem", &key)).expect("a client");
 }
 
 /// Answers one request per connection, so that each call makes a connection of its own.
@@ -147,41 +127,34 @@ fn a_ca_file_that_changes_is_read_again_and_a_broken_one_changes_nothing() {
     let next = Authority::new("the next authority");
     let (old, new) = (closing(files.authority(), None), closing(&next, None));
     let journal = Journal::new();
-    let config = || Config::over_v2(&[]).endpoints(&[old.https()]).ca_file(&files.ca_path());
-    let client = journal.on(config(), ETCD_LOG_INFO).build();
-    client.get("/foo").expect("the old authority");
+    let config = || config_over_v2(&[]).endpoints([old.https()]).ca_file(files.ca_path());
+    let client = Client::new(journal.on(config(), LogLevel::Info)).expect("a client");
+    client.keys().get("/foo").wait().expect("the old authority");
 
     // Half of the new file, as if it were still being written.
     files.write("ca.pem", &next.pem()[..next.pem().len() / 2]);
     let warned = || journal.lines().iter().filter(|line| line.1.contains("the old ones stay in use")).count();
     wait_until("the half file is noticed", || {
-        client.get("/foo").expect("the old authority is still trusted");
+        client.keys().get("/foo").wait().expect("the old authority is still trusted");
         warned() == 1
     });
     std::thread::sleep(std::time::Duration::from_millis(1100));
-    client.get("/foo").expect("the old authority is still trusted");
+    client.keys().get("/foo").wait().expect("the old authority is still trusted");
     assert_eq!(warned(), 1, "told once: {:?}", journal.lines());
 
     files.write("ca.pem", next.pem());
-    client.set_endpoints(&[new.https()]).expect("replaced");
-    wait_until("the new file is read", || client.get("/foo").is_ok());
-    client.set_endpoints(&[old.https()]).expect("replaced");
-    let failure = client.get("/foo").expect_err("the old authority is not trusted any more");
-    assert_eq!(failure.statuses(), [ETCD_ERR_TLS], "{failure:?}");
+    client.set_endpoints([new.https()]).expect("replaced");
+    wait_until("the new file is read", || client.keys().get("/foo").wait().is_ok());
+    client.set_endpoints([old.https()]).expect("replaced");
+    let failure = client.keys().get("/foo").wait().expect_err("the old authority is not trusted any more");
+    assert_eq!(kinds(&failure), [ErrorKind::Tls], "{failure:?}");
 }
 
 #[test]
 fn a_second_client_of_the_same_process_needs_the_files_too() {
     let files = TlsFiles::new();
-    let config = Config::over_v2(&[]).ca_file(&files.ca_path()).change(|config| {
-        let mut first = std::ptr::null_mut();
-        // SAFETY: the configuration is alive, and the client is freed once.
-        unsafe {
-            let status = etcd_client_new(config, &raw mut first, std::ptr::null_mut());
-            etcd_client_free(first);
-            status
-        }
-    });
+    let config = config_over_v2(&[]).ca_file(files.ca_path());
+    Client::new(config.clone()).expect("the first client");
     fs::remove_file(files.ca_path()).expect("removed");
     assert!(refused(config).contains("cannot read"));
 }
@@ -191,11 +164,12 @@ fn connections_that_are_open_survive_a_change_of_the_files() {
     let files = TlsFiles::new();
     let config = files.server().server_config(None);
     let server = RawServer::tls(config, |_, mut stream| answer_all(&mut stream));
-    let client = Config::over_v2(&[]).endpoints(&[server.https()]).ca_file(&files.ca_path()).build();
-    client.get("/foo").expect("answered");
+    let client =
+        Client::new(config_over_v2(&[]).endpoints([server.https()]).ca_file(files.ca_path())).expect("a client");
+    client.keys().get("/foo").wait().expect("answered");
     files.write("ca.pem", Authority::new("other").pem());
     std::thread::sleep(std::time::Duration::from_millis(1100));
-    client.create("/foo", "bar").expect("over the same connection");
+    client.keys().create("/foo", "bar").wait().expect("over the same connection");
     assert_eq!(server.connections(), 1);
 }
 
@@ -212,11 +186,12 @@ fn a_key_from_a_named_pipe_is_read_once_and_serves_after_a_reload() {
     let pipe = named_pipe(&files, "pipe");
     let (path, key) = (pipe.clone(), files.client().key.clone());
     std::thread::spawn(move || fs::write(path, key));
-    let config = Config::over_v2(&[]).endpoints(&[server.https()]).ca_file(&files.ca_path());
-    let client = journal.on(config.client_cert_files(&files.client_paths().0, Some(&pipe)), ETCD_LOG_INFO).build();
+    let config = config_over_v2(&[]).endpoints([server.https()]).ca_file(files.ca_path());
+    let client = Client::new(journal.on(config.client_cert_files(files.client_paths().0, &pipe), LogLevel::Info))
+        .expect("a client");
     let logs = |words: &str| {
         wait_until(words, || {
-            client.get("/foo").expect("the key is still there");
+            client.keys().get("/foo").wait().expect("the key is still there");
             journal.lines().iter().any(|line| line.1.contains(words))
         });
     };
@@ -233,10 +208,13 @@ fn a_second_certificate_that_is_passed_over_is_named_by_its_line() {
     let first = files.authority().pem().trim_end();
     let joined = format!("{first}{}", Authority::new("second").pem());
     let path = files.write("joined.pem", &joined);
-    let config = || Config::over_v2(&[]).endpoints(&[server.https()]);
-    for (config, source) in [(config().ca_file(&path), path.as_str()), (config().ca_pem(&joined), "text of the CA")] {
+    let config = || config_over_v2(&[]).endpoints([server.https()]);
+    for (config, source) in
+        [(config().ca_file(&path), path.as_str()), (config().set("ca_pem", &joined), "text of the CA")]
+    {
         let journal = Journal::new();
-        journal.on(config, ETCD_LOG_WARN).build().get("/foo").expect("the first is trusted");
+        let client = Client::new(journal.on(config, LogLevel::Warn)).expect("a client");
+        client.keys().get("/foo").wait().expect("the first is trusted");
         let words = format!("{source} is ignored: line {} has something before", first.lines().count());
         assert!(matches!(&journal.lines()[..], [line] if line.1.contains(&words)), "{:?}", journal.lines());
     }
@@ -261,28 +239,29 @@ fn a_client_certificate_behind_a_link_that_is_turned_is_read_again() {
     let path = |name: &str| directory.join(name).display().to_string();
     let old = closing(files.authority(), Some(files.authority()));
     let new = closing(files.authority(), Some(&other));
-    let config = Config::over_v2(&[]).endpoints(&[old.https()]).ca_file(&files.ca_path());
-    let client = config.client_cert_files(&path("tls.crt"), Some(&path("tls.key"))).build();
-    client.get("/foo").expect("the first certificate");
+    let config = config_over_v2(&[]).endpoints([old.https()]).ca_file(files.ca_path());
+    let client = Client::new(config.client_cert_files(path("tls.crt"), path("tls.key"))).expect("a client");
+    client.keys().get("/foo").wait().expect("the first certificate");
 
     symlink("2", directory.join("turned")).expect("a link");
     fs::rename(directory.join("turned"), directory.join("data")).expect("turn the link");
-    client.set_endpoints(&[new.https()]).expect("replaced");
-    wait_until("the second certificate is shown", || client.get("/foo").is_ok());
+    client.set_endpoints([new.https()]).expect("replaced");
+    wait_until("the second certificate is shown", || client.keys().get("/foo").wait().is_ok());
 }
 
 #[test]
 #[ignore = "run by the test before, in a process of its own"]
 fn with_the_systems_authorities() {
     let Ok(server) = std::env::var("SCRIPTED_TLS_SERVER") else { return };
-    let config = Config::over_v2(&[]).endpoints(&[server]);
+    let config = config_over_v2(&[]).endpoints([server]);
     let other = Authority::new("other");
     let config = match (std::env::var_os("SCRIPTED_TLS_BOTH"), std::env::var_os("SCRIPTED_TLS_OTHER")) {
-        (Some(_), _) => config.ca_pem(other.pem()).system_roots(true),
-        (_, Some(_)) => config.ca_pem(other.pem()),
+        (Some(_), _) => config.set("ca_pem", other.pem()).set("system_roots", "true"),
+        (_, Some(_)) => config.set("ca_pem", other.pem()),
         _ => config,
     };
-    config.build().get("/foo").expect("trusted");
+    let client = Client::new(config).expect("a client");
+    client.keys().get("/foo").wait().expect("trusted");
 }
 
 mod slow {

@@ -6,9 +6,8 @@ use std::os::unix::net::UnixListener;
 use std::process::Command;
 use std::sync::Arc;
 
-use etcd_test_harness::capi::client::log::*;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Failure};
+use etcd_client::{Client, Error, ErrorKind, LogLevel, Outcome};
+use etcd_test_clients::{Journal, client_over_v2, config_over_v2, kinds, starting_at_first};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::certificates::LOCAL_NAMES;
 use etcd_test_support::tls_server::{ANSWER, answer_read_before_write, read_request};
@@ -16,17 +15,17 @@ use etcd_test_support::{Authority, PrivateDir, RawServer, TlsFiles};
 use rustls::{ServerConfig, ServerConnection, StreamOwned};
 
 use crate::carriers::is_on_reqwest;
-use crate::log::Journal;
 use crate::member::Does::Answers;
 use crate::member::Protocol;
 use crate::member::tls::TlsMember;
+use crate::secrets::texts;
 use crate::tls_connections::{server, trusting};
 
-fn refusal<T: std::fmt::Debug>(result: Result<T, Failure>) -> String {
+fn refusal<T: std::fmt::Debug>(result: Result<T, Error>) -> String {
     let failure = result.expect_err("TLS refuses");
-    assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_TLS]), "{failure:?}");
-    assert_eq!(failure.outcome, ETCD_NOT_APPLIED, "{failure:?}");
-    failure.message
+    assert_eq!((failure.kind(), kinds(&failure)), (ErrorKind::Cluster, vec![ErrorKind::Tls]), "{failure:?}");
+    assert_eq!(failure.outcome(), Outcome::NotApplied, "{failure:?}");
+    failure.to_string()
 }
 
 fn answering(protocol: Protocol, config: ServerConfig) -> TlsMember {
@@ -38,11 +37,14 @@ fn one_of_several_authorities_is_enough_and_a_file_may_hold_several(protocol: Pr
     let (authority, member) = protocol.trusted_member(Answers);
     let others = [Authority::new("one"), Authority::new("two")];
     let all = format!("{}{}{}", others[0].pem(), authority.pem(), others[1].pem());
-    let config = || protocol.config(&[]).endpoints(&[member.endpoint()]);
-    config().ca_pem(&all).build().get("/foo").expect("in one text");
-    config().ca_pem(others[0].pem()).ca_pem(authority.pem()).build().get("/foo").expect("in two texts");
-    let only_others = config().ca_pem(others[0].pem()).ca_pem(others[1].pem());
-    let message = refusal(only_others.build().create("/foo", "bar"));
+    let config = || protocol.config(&[]).endpoints([member.endpoint()]);
+    let client = Client::new(config().set("ca_pem", &all)).expect("a client");
+    client.keys().get("/foo").wait().expect("in one text");
+    let client = Client::new(config().set("ca_pem", others[0].pem()).set("ca_pem", authority.pem())).expect("a client");
+    client.keys().get("/foo").wait().expect("in two texts");
+    let only_others = config().set("ca_pem", others[0].pem()).set("ca_pem", others[1].pem());
+    let client = Client::new(only_others).expect("a client");
+    let message = refusal(client.keys().create("/foo", "bar").wait());
     assert!(message.contains("signed by an unknown authority"), "{message}");
 }
 
@@ -53,7 +55,8 @@ fn an_intermediate_authority_is_followed_to_the_root(protocol: Protocol) {
     let mut identity = intermediate.server(&LOCAL_NAMES);
     identity.certificate.push_str(intermediate.pem());
     let member = answering(protocol, identity.server_config(None));
-    protocol.trusting(&root, &[member.endpoint()]).build().get("/foo").expect("trusted");
+    let client = Client::new(protocol.trusting(&root, &[member.endpoint()])).expect("a client");
+    client.keys().get("/foo").wait().expect("trusted");
 }
 
 // Go takes it too; the verifier under rustls does not.
@@ -61,26 +64,27 @@ fn an_intermediate_authority_is_followed_to_the_root(protocol: Protocol) {
 fn a_servers_own_certificate_can_be_the_authority_that_is_given(protocol: Protocol) {
     use etcd_test_support::certificates::year;
     let trusting = |identity: &etcd_test_support::Identity, member: &TlsMember| {
-        protocol.config(&[]).endpoints(&[member.endpoint()]).ca_pem(&identity.certificate).build()
+        Client::new(protocol.config(&[]).endpoints([member.endpoint()]).set("ca_pem", &identity.certificate))
+            .expect("a client")
     };
     for change in [|_: &mut _| (), Authority::may_sign] {
         let identity = Authority::self_signed(&LOCAL_NAMES, change);
         let member = answering(protocol, identity.server_config(None));
-        trusting(&identity, &member).get("/foo").expect("trusted");
+        trusting(&identity, &member).keys().get("/foo").wait().expect("trusted");
         let other = Authority::self_signed(&LOCAL_NAMES, change);
-        let message = refusal(trusting(&other, &member).create("/foo", "bar"));
+        let message = refusal(trusting(&other, &member).keys().create("/foo", "bar").wait());
         assert!(message.contains("the server's certificate"), "{message}");
     }
     let named = Authority::self_signed(&["other.example.com"], Authority::may_sign);
     let member = answering(protocol, named.server_config(None));
-    let message = refusal(trusting(&named, &member).create("/foo", "bar"));
+    let message = refusal(trusting(&named, &member).keys().create("/foo", "bar").wait());
     assert!(message.contains("is not for '127.0.0.1': it is for 'other.example.com'"), "{message}");
     let expired = Authority::self_signed(&LOCAL_NAMES, |params| {
         Authority::may_sign(params);
         (params.not_before, params.not_after) = (year(2001), year(2002));
     });
     let member = answering(protocol, expired.server_config(None));
-    let message = refusal(trusting(&expired, &member).create("/foo", "bar"));
+    let message = refusal(trusting(&expired, &member).keys().create("/foo", "bar").wait());
     assert!(message.contains("expired on 2002-01-01"), "{message}");
 }
 
@@ -90,7 +94,9 @@ fn a_servers_issued_certificate_is_trusted_only_as_it_is(protocol: Protocol) {
     let authority = Authority::new("tests");
     let get = |trusted: &str, shown: &etcd_test_support::Identity| {
         let member = answering(protocol, shown.server_config(None));
-        protocol.config(&[]).endpoints(&[member.endpoint()]).ca_pem(trusted).build().create("/foo", "bar")
+        let client =
+            Client::new(protocol.config(&[]).endpoints([member.endpoint()]).set("ca_pem", trusted)).expect("a client");
+        client.keys().create("/foo", "bar").wait()
     };
     let own = authority.server(&LOCAL_NAMES);
     get(&own.certificate, &own).expect("trusted");
@@ -123,7 +129,8 @@ fn a_certificate_that_is_not_for_servers_is_refused(protocol: Protocol) {
         params.extended_key_usages.remove(0);
     });
     let member = answering(protocol, identity.server_config(None));
-    let message = refusal(protocol.trusting(&authority, &[member.endpoint()]).build().create("/foo", "bar"));
+    let client = Client::new(protocol.trusting(&authority, &[member.endpoint()])).expect("a client");
+    let message = refusal(client.keys().create("/foo", "bar").wait());
     assert!(message.contains("is not meant for servers"), "{message}");
 }
 
@@ -131,9 +138,10 @@ fn a_certificate_that_is_not_for_servers_is_refused(protocol: Protocol) {
 fn a_certificate_without_names_is_told_to_get_some() {
     let authority = Authority::new("tests");
     let member = answering(Protocol::V2, authority.server(&[]).server_config(None));
-    let message = refusal(Protocol::V2.trusting(&authority, &[member.endpoint()]).build().create("/foo", "bar"));
+    let client = Client::new(Protocol::V2.trusting(&authority, &[member.endpoint()])).expect("a client");
+    let message = refusal(client.keys().create("/foo", "bar").wait());
     assert!(message.contains("names no host") && message.contains("subjectAltName"), "{message}");
-    assert!(!message.contains("etcd_config_set_server_name"), "{message}");
+    assert!(!message.contains("server_name"), "{message}");
 }
 
 // Go and OpenSSL answer so when the server's key is of a kind that was not offered.
@@ -144,7 +152,8 @@ fn a_server_that_can_use_nothing_of_the_offer_is_not_given_a_client_certificate(
         let _ = stream.write_all(&[21, 3, 3, 0, 2, 2, 40]);
         let _ = stream.shutdown(Shutdown::Write);
     });
-    let message = refusal(trusting(&Authority::new("tests"), &server).build().create("/foo", "bar"));
+    let client = Client::new(trusting(&Authority::new("tests"), &server)).expect("a client");
+    let message = refusal(client.keys().create("/foo", "bar").wait());
     assert!(message.contains("handshake_failure") && message.contains("P-521"), "{message}");
     assert!(!message.contains("client certificate"), "{message}");
 }
@@ -153,14 +162,14 @@ fn a_server_that_can_use_nothing_of_the_offer_is_not_given_a_client_certificate(
 fn skip_verify_warns_once_per_client_and_says_why(protocol: Protocol) {
     let (_, member) = protocol.trusted_member(Answers);
     let journal = Journal::new();
-    let config = protocol.config(&[]).endpoints(&[member.endpoint()]).insecure_skip_verify();
-    let client = journal.on(config, ETCD_LOG_WARN).build();
+    let config = protocol.config(&[]).endpoints([member.endpoint()]).insecure_skip_verify(true);
+    let client = Client::new(journal.on(config, LogLevel::Warn)).expect("a client");
     for _ in 0..3 {
-        client.get("/foo").expect("trusted blindly");
+        client.keys().get("/foo").wait().expect("trusted blindly");
     }
     let lines = journal.lines();
     assert_eq!(lines.len(), 1, "{lines:?}");
-    assert!(lines[0].1.contains("are not verified (etcd_config_set_insecure_skip_verify)"), "{lines:?}");
+    assert!(lines[0].1.contains("are not verified (Config::insecure_skip_verify)"), "{lines:?}");
 }
 
 // In TLS 1.3 the refusal comes where the answer should be; the server has read nothing, so the write may go elsewhere.
@@ -171,15 +180,15 @@ fn a_write_refused_for_its_certificate_goes_to_the_next_endpoint(protocol: Proto
     for version in [&rustls::version::TLS13, &rustls::version::TLS12] {
         let demanding = answering(protocol, identity.server_config_with(Some(&authority), &[version]));
         let open = answering(protocol, identity.server_config(None));
-        let config = || protocol.trusting(&authority, &[demanding.endpoint(), open.endpoint()]);
-        let client = Client::starting_at_first(config, &demanding.endpoint());
+        let config = protocol.trusting(&authority, &[demanding.endpoint(), open.endpoint()]);
+        let client = starting_at_first(&config, &demanding.endpoint());
         for _ in 0..5 {
-            client.create("/foo", "bar").expect("the other endpoint takes it");
+            client.keys().create("/foo", "bar").wait().expect("the other endpoint takes it");
         }
-        let only = protocol.trusting(&authority, &[demanding.endpoint()]).build();
-        let message = refusal(only.create("/foo", "bar"));
+        let only = Client::new(protocol.trusting(&authority, &[demanding.endpoint()])).expect("a client");
+        let message = refusal(only.keys().create("/foo", "bar").wait());
         assert!(message.contains("the server demands a client certificate"), "{message}");
-        let large = refusal(only.create("/foo", &"x".repeat(1 << 20)));
+        let large = refusal(only.keys().create("/foo", "x".repeat(1 << 20)).wait());
         assert!(large.contains("the server demands a client certificate"), "{large}");
     }
 }
@@ -195,8 +204,9 @@ fn an_alert_after_session_tickets_says_nothing_about_the_request() {
             let _ = stream.sock.read(&mut [0; 100]);
         }
     });
-    let failure = trusting(&authority, &server).build().create("/foo", "bar").expect_err("nonsense");
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_TLS, ETCD_MAYBE_APPLIED), "{failure:?}");
+    let client = Client::new(trusting(&authority, &server)).expect("a client");
+    let failure = client.keys().create("/foo", "bar").wait().expect_err("nonsense");
+    assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::Tls, Outcome::MaybeApplied), "{failure:?}");
 }
 
 #[test]
@@ -207,7 +217,7 @@ fn a_plain_request_that_is_answered_with_a_tls_alert_was_not_read() {
             let _ = stream.shutdown(Shutdown::Write);
         }
     });
-    let message = refusal(Client::over_v2(&server.http()).create("/foo", "bar"));
+    let message = refusal(client_over_v2(&server.http()).keys().create("/foo", "bar").wait());
     assert!(message.contains("the server speaks TLS: use https://"), "{message}");
 }
 
@@ -219,7 +229,7 @@ fn the_refusal_of_gos_http_server_is_understood() {
                 stream.write_all(b"HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n");
         }
     });
-    let message = refusal(Client::over_v2(&server.http()).create("/foo", "bar"));
+    let message = refusal(client_over_v2(&server.http()).keys().create("/foo", "bar").wait());
     assert!(message.contains("the server speaks TLS: use https://"), "{message}");
 }
 
@@ -235,8 +245,10 @@ fn https_to_a_server_of_plain_text_is_told_so_and_sends_nothing_in_plain_text() 
             let _ = stream.write_all(answer.as_bytes());
             let _ = stream.shutdown(Shutdown::Write);
         });
-        let config = Config::over_v2(&[]).endpoints(&[server.https()]).credentials("user", "secret").system_roots(true);
-        let message = refusal(config.ca_pem(Authority::new("a").pem()).build().create("/foo", "bar"));
+        let config =
+            config_over_v2(&[]).endpoints([server.https()]).credentials("user", "secret").set("system_roots", "true");
+        let client = Client::new(config.set("ca_pem", Authority::new("a").pem())).expect("a client");
+        let message = refusal(client.keys().create("/foo", "bar").wait());
         assert!(message.contains("does not speak TLS: use http://"), "{message}");
         // reqwest does not tell how far the handshake had got, so a socket of our own repeats it.
         assert_eq!(server.connections(), 1 + usize::from(answer.is_empty() && is_on_reqwest()));
@@ -256,8 +268,9 @@ fn a_call_that_waits_for_etcd_outlasts_hangups_but_not_an_answer_in_plain_text()
         }
         let _ = stream.shutdown(Shutdown::Write);
     });
-    let config = Config::over_v2(&[]).endpoints(&[server.https()]).ca_pem(Authority::new("a").pem());
-    let message = refusal(config.wait_for_ready().build().kv().put("a", "1"));
+    let config = config_over_v2(&[]).endpoints([server.https()]).set("ca_pem", Authority::new("a").pem());
+    let client = Client::new(config.wait_for_ready(true)).expect("a client");
+    let message = refusal(client.kv().put("a", "1").wait());
     assert_eq!(server.connections(), 4, "{message}");
 }
 
@@ -286,15 +299,17 @@ fn tls_over_a_unix_socket_checks_for_localhost_or_the_name_that_is_set() {
     unix_server(&path("local"), authority.server(&["localhost"]).server_config(None));
     unix_server(&path("named"), authority.server(&["etcd.example.com"]).server_config(None));
     let config =
-        |name: &str| Config::over_v2(&[]).endpoints(&[format!("unixs://{}", path(name))]).ca_pem(authority.pem());
-    let client = config("local").build();
+        |name: &str| config_over_v2(&[]).endpoints([format!("unixs://{}", path(name))]).set("ca_pem", authority.pem());
+    let client = Client::new(config("local")).expect("a client");
     for _ in 0..10 {
-        client.create("/foo", "bar").expect("answered");
+        client.keys().create("/foo", "bar").wait().expect("answered");
         std::thread::sleep(std::time::Duration::from_millis(3));
     }
-    let message = refusal(config("named").build().create("/foo", "bar"));
+    let client = Client::new(config("named")).expect("a client");
+    let message = refusal(client.keys().create("/foo", "bar").wait());
     assert!(message.contains("is not for 'localhost': it is for 'etcd.example.com'"), "{message}");
-    config("named").server_name("etcd.example.com").build().create("/foo", "bar").expect("answered");
+    let client = Client::new(config("named").set("server_name", "etcd.example.com")).expect("a client");
+    client.keys().create("/foo", "bar").wait().expect("answered");
 }
 
 #[test]
@@ -303,9 +318,10 @@ fn the_curl_line_of_an_https_endpoint_can_be_pasted_and_shows_no_key() {
     let server = answering(Protocol::V2, files.server().server_config(Some(files.authority())));
     let (certificate, key) = files.client_paths();
     let journal = Journal::new();
-    let config = Config::over_v2(&[]).endpoints(&[server.endpoint()]).ca_file(&files.ca_path());
-    let config = config.client_cert_files(&certificate, Some(&key)).credentials("user", "hush");
-    journal.on(config, ETCD_LOG_DEBUG).build().get("/foo").expect("answered");
+    let config = config_over_v2(&[]).endpoints([server.endpoint()]).ca_file(files.ca_path());
+    let config = config.client_cert_files(&certificate, &key).credentials("user", "hush");
+    let client = Client::new(journal.on(config, LogLevel::Debug)).expect("a client");
+    client.keys().get("/foo").wait().expect("answered");
     let line = journal.lines().remove(0).1;
     let expected = format!(
         "curl -X GET '{}/v2/keys/foo?quorum=true&recursive=false&sorted=false' --cacert '{}' --cert '{certificate}' --key '{key}'",
@@ -325,10 +341,13 @@ fn the_curl_line_says_k_for_skip_verify_and_nothing_of_texts_in_memory() {
     let files = TlsFiles::new();
     let server = answering(Protocol::V2, files.server().server_config(None));
     let journal = Journal::new();
-    let config =
-        Config::over_v2(&[]).endpoints(&[server.endpoint()]).insecure_skip_verify().ca_pem(files.authority().pem());
-    let config = config.client_cert_pem(&files.client().certificate, &files.client().key);
-    journal.on(config, ETCD_LOG_DEBUG).build().get("/foo").expect("answered");
+    let config = config_over_v2(&[])
+        .endpoints([server.endpoint()])
+        .insecure_skip_verify(true)
+        .set("ca_pem", files.authority().pem());
+    let config = config.set("cert_pem", &files.client().certificate).set("key_pem", &files.client().key);
+    let client = Client::new(journal.on(config, LogLevel::Debug)).expect("a client");
+    client.keys().get("/foo").wait().expect("answered");
     let line = journal.lines().pop().expect("a line").1;
     assert!(line.ends_with("sorted=false' -k"), "{line}");
 }
@@ -341,10 +360,12 @@ fn no_key_is_ever_shown(protocol: Protocol) {
     let journal = Journal::new();
     let config = protocol
         .trusting(files.authority(), &[member.endpoint()])
-        .client_cert_pem(&stranger.certificate, &stranger.key);
-    let failure = journal.on(config, ETCD_LOG_DEBUG).build().create("/foo", "bar").expect_err("refused");
-    let shown = format!("{failure:?} {:?}", journal.lines());
+        .set("cert_pem", &stranger.certificate)
+        .set("key_pem", &stranger.key);
+    let client = Client::new(journal.on(config, LogLevel::Debug)).expect("a client");
+    let failure = client.keys().create("/foo", "bar").wait().expect_err("refused");
+    let shown = format!("{:?} {:?}", texts(&failure), journal.lines());
     let secret = stranger.key.lines().nth(1).expect("a line of the key");
     assert!(!shown.contains(secret) && !shown.contains("PRIVATE"), "{shown}");
-    assert!(failure.message.contains("the server refused the client certificate"), "{failure:?}");
+    assert!(failure.to_string().contains("the server refused the client certificate"), "{failure:?}");
 }

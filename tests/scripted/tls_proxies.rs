@@ -1,13 +1,14 @@
 //! Tunnels: a proxy on the way to an https endpoint is asked for one, and hears nothing of what goes through it.
 
-use etcd_test_harness::Config;
-use etcd_test_harness::capi::status::*;
+use etcd_client::{Client, Config, ErrorKind, Outcome};
+use etcd_test_clients::kinds;
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Authority, ConnectProxy};
 
 use crate::member::Does::Answers;
 use crate::member::Protocol;
 use crate::member::tls::TlsMember;
+use crate::secrets::texts;
 
 /// A name that never resolves (RFC 6761).
 const NAME: &str = "etcd.invalid";
@@ -27,9 +28,10 @@ fn an_https_endpoint_is_reached_through_a_tunnel(protocol: Protocol) {
     let (authority, member) = member(protocol, NAME);
     let proxy = ConnectProxy::to(member.front.address());
     let url = format!("http://pr%40xy:hush@{}", proxy.address());
-    let client = config(protocol, &authority).proxy(Some(&url)).credentials("user", "pass").build();
-    client.set("/keyname", "one").expect("through the tunnel");
-    client.get("/keyname").expect("through the same tunnel");
+    let client =
+        Client::new(config(protocol, &authority).set("proxy", &url).credentials("user", "pass")).expect("a client");
+    client.keys().set("/keyname", "one").wait().expect("through the tunnel");
+    client.keys().get("/keyname").wait().expect("through the same tunnel");
     let heard = proxy.heard();
     assert_eq!(heard.len(), 1, "{heard:?}");
     assert!(heard[0].starts_with("CONNECT etcd.invalid:2379 HTTP/1.1\r\nHost: etcd.invalid:2379\r\n"), "{heard:?}");
@@ -49,7 +51,8 @@ fn every_success_opens_a_tunnel(protocol: Protocol) {
         "HTTP/1.0 299 Fine\r\nX-Note: one\r\n two\r\n\r\n",
     ] {
         let proxy = ConnectProxy::answering(answer, Some(member.front.address()));
-        config(protocol, &authority).proxy(Some(&proxy.url())).build().get("/foo").expect(answer);
+        let client = Client::new(config(protocol, &authority).set("proxy", proxy.url())).expect("a client");
+        client.keys().get("/foo").wait().expect(answer);
     }
 }
 
@@ -66,12 +69,16 @@ fn a_tunnel_that_is_refused_is_told_with_proxy_and_status(protocol: Protocol) {
     ];
     for (answer, words) in cases {
         let proxy = ConnectProxy::answering(answer, None);
-        let failure =
-            config(protocol, &Authority::new("tests")).proxy(Some(&proxy.url())).build().create("/foo", "bar");
-        let failure = failure.expect_err("refused");
-        assert_eq!((failure.statuses(), failure.outcome), (vec![ETCD_ERR_CONNECT], ETCD_NOT_APPLIED), "{failure:?}");
-        assert!(failure.message.contains(words) && failure.message.contains(&proxy.url()), "{failure:?}");
-        assert!(failure.message.contains("https://etcd.invalid:2379"), "{failure:?}");
+        let client =
+            Client::new(config(protocol, &Authority::new("tests")).set("proxy", proxy.url())).expect("a client");
+        let failure = client.keys().create("/foo", "bar").wait().expect_err("refused");
+        assert_eq!(
+            (kinds(&failure), failure.outcome()),
+            (vec![ErrorKind::Connect], Outcome::NotApplied),
+            "{failure:?}"
+        );
+        assert!(failure.to_string().contains(words) && failure.to_string().contains(&proxy.url()), "{failure:?}");
+        assert!(failure.to_string().contains("https://etcd.invalid:2379"), "{failure:?}");
     }
 }
 
@@ -79,10 +86,10 @@ fn a_tunnel_that_is_refused_is_told_with_proxy_and_status(protocol: Protocol) {
 fn refused_credentials_of_a_proxy_are_not_shown(protocol: Protocol) {
     let proxy = ConnectProxy::answering("HTTP/1.1 407 Proxy Authentication Required\r\n\r\n", None);
     let url = format!("http://user:hush@{}", proxy.address());
-    let failure =
-        config(protocol, &Authority::new("tests")).proxy(Some(&url)).build().get("/foo").expect_err("refused");
-    assert!(failure.message.contains("refused its user name and password (HTTP 407)"), "{failure:?}");
-    assert!(!format!("{failure:?}").contains("hush"), "{failure:?}");
+    let client = Client::new(config(protocol, &Authority::new("tests")).set("proxy", &url)).expect("a client");
+    let failure = client.keys().get("/foo").wait().expect_err("refused");
+    assert!(failure.to_string().contains("refused its user name and password (HTTP 407)"), "{failure:?}");
+    assert!(texts(&failure).iter().all(|text| !text.contains("hush")), "{failure:?}");
 }
 
 #[on_both_protocols]
@@ -90,7 +97,8 @@ fn loopback_is_never_tunnelled(protocol: Protocol) {
     let (authority, member) = member(protocol, "127.0.0.1");
     let proxy = ConnectProxy::to(member.front.address());
     let config = protocol.trusting(&authority, &[member.endpoint()]);
-    config.proxy(Some(&proxy.url())).build().get("/foo").expect("directly");
+    let client = Client::new(config.set("proxy", proxy.url())).expect("a client");
+    client.keys().get("/foo").wait().expect("directly");
     assert_eq!(proxy.heard(), Vec::<String>::new());
 }
 
@@ -98,7 +106,8 @@ fn loopback_is_never_tunnelled(protocol: Protocol) {
 fn the_name_behind_a_tunnel_is_still_checked(protocol: Protocol) {
     let (authority, member) = member(protocol, "other.invalid");
     let proxy = ConnectProxy::to(member.front.address());
-    let failure = config(protocol, &authority).proxy(Some(&proxy.url())).build().get("/foo").expect_err("another name");
-    assert_eq!(failure.statuses(), [ETCD_ERR_TLS], "{failure:?}");
-    assert!(failure.message.contains("is not for 'etcd.invalid': it is for 'other.invalid'"), "{failure:?}");
+    let client = Client::new(config(protocol, &authority).set("proxy", proxy.url())).expect("a client");
+    let failure = client.keys().get("/foo").wait().expect_err("another name");
+    assert_eq!(kinds(&failure), [ErrorKind::Tls], "{failure:?}");
+    assert!(failure.to_string().contains("is not for 'etcd.invalid': it is for 'other.invalid'"), "{failure:?}");
 }

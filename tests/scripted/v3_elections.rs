@@ -1,7 +1,9 @@
 //! Elections and failing members while the library makes reads of its own: a program hears of neither.
 
-use etcd_test_harness::Watch;
-use etcd_test_harness::capi::status::*;
+use std::time::Duration;
+
+use etcd_client::ErrorKind;
+use etcd_test_clients::{kinds, ms};
 use etcd_test_support::{GrpcCall, GrpcReply, ScriptedGrpc, wait_until};
 
 use crate::member::Does::{Answers, Brings, BringsAndResets};
@@ -42,19 +44,19 @@ fn lags_after_a_restart(asked: Asked) -> Does {
 #[test]
 fn a_watch_resumes_at_a_lagging_member_during_an_election() {
     let member = failing_probes(2, leader_changed(), lags_after_a_restart);
-    let watcher = watch(&V3.client(&[member.endpoint()]), &after(20));
-    assert_eq!(indexes(&watcher, 3), [21, 22, 23]);
+    let mut watcher = watch(&V3.client(&[member.endpoint()]), &after(20));
+    assert_eq!(indexes(&mut watcher, 3), [21, 22, 23]);
 }
 
 #[test]
 fn a_revision_that_no_member_can_confirm_is_an_outage_and_the_watch_goes_on_after_it() {
     let timed_out = GrpcReply::refusal(UNAVAILABLE, "etcdserver: request timed out");
     let member = failing_probes(1, timed_out, lags_after_a_restart);
-    let watcher = watch(&V3.client(&[member.endpoint()]), &Watch { idle_timeout_ms: 0, ..after(20) });
-    assert_eq!(indexes(&watcher, 2), [21, 22]);
-    let failure = fails(&watcher);
-    assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_HTTP_STATUS]), "{failure:?}");
-    assert_eq!(indexes(&watcher, 1), [23]);
+    let mut watcher = watch(&V3.client(&[member.endpoint()]), &after(20).idle_timeout(Duration::ZERO));
+    assert_eq!(indexes(&mut watcher, 2), [21, 22]);
+    let failure = fails(&mut watcher);
+    assert_eq!((failure.kind(), kinds(&failure)), (ErrorKind::Cluster, vec![ErrorKind::HttpStatus]), "{failure:?}");
+    assert_eq!(indexes(&mut watcher, 1), [23]);
 }
 
 fn quiet(asked: Asked) -> Does {
@@ -64,10 +66,10 @@ fn quiet(asked: Asked) -> Does {
 #[test]
 fn a_quiet_watch_keeps_its_stream_when_an_election_strikes_the_check_of_its_member() {
     let member = failing_probes(2, leader_changed(), quiet);
-    let watcher = watch(&V3.client(&[member.endpoint()]), &Watch { idle_timeout_ms: 400, ..after(19) });
+    let mut watcher = watch(&V3.client(&[member.endpoint()]), &after(19).idle_timeout(ms(400)));
     wait_until("a check after those that failed", || {
-        let failure = watcher.next_within(50).expect_err("no event");
-        assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{failure:?}");
+        let failure = watcher.next().timeout(ms(50)).wait().expect_err("no event");
+        assert_eq!(failure.kind(), ErrorKind::DeadlineExceeded, "{failure:?}");
         member.calls().iter().filter(|call| is_probe(call)).count() > 2
     });
     assert_eq!(member.connections(), 1);
@@ -77,7 +79,7 @@ fn a_quiet_watch_keeps_its_stream_when_an_election_strikes_the_check_of_its_memb
 fn a_member_whose_leader_never_stops_changing_is_left() {
     let (unsettled, other) = (failing_probes(usize::MAX, leader_changed(), quiet), V3.member(Answers));
     let client = V3.client(&[unsettled.endpoint(), other.endpoint()]);
-    assert_eq!(indexes(&watch(&client, &Watch { idle_timeout_ms: 400, ..after(19) }), 1), [20]);
+    assert_eq!(indexes(&mut watch(&client, &after(19).idle_timeout(ms(400))), 1), [20]);
     let probes = unsettled.calls().iter().filter(|call| is_probe(call)).count();
     assert!(probes <= 10, "{probes} probes");
 }
@@ -85,5 +87,6 @@ fn a_member_whose_leader_never_stops_changing_is_left() {
 #[test]
 fn an_election_does_not_make_a_member_look_isolated() {
     let member = failing_probes(2, leader_changed(), |_| Answers);
-    V3.client_with(&[member.endpoint()], |config| config.refuse_isolated(true)).get("/k").expect("it has a majority");
+    let client = V3.client_with(&[member.endpoint()], |config| config.set("refuse_isolated", "true"));
+    client.keys().get("/k").wait().expect("it has a majority");
 }

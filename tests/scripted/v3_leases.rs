@@ -3,13 +3,15 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
+use etcd_client::keys::Response;
+use etcd_client::keys::{CreateInOrderOptions, PrevExist, SetOptions};
 use etcd_client::testing::messages::response_op::Response as Answer;
 use etcd_client::testing::messages::{
     KeyValue, LeaseGrantRequest, LeaseKeepAliveResponse, LeaseRevokeRequest, PutResponse, ResponseHeader, ResponseOp,
     TxnResponse,
 };
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Failure, Response, Set};
+use etcd_client::{Client, Error, ErrorKind, Outcome};
+use etcd_test_clients::ms;
 use etcd_test_support::{GrpcReply, ScriptedGrpc, wait_until};
 use prost::Message;
 
@@ -19,18 +21,20 @@ use crate::member::v3::{answer, answering, is_write, writes};
 const INVALID_ARGUMENT: u32 = 3;
 const RESOURCE_EXHAUSTED: u32 = 8;
 
-type Write = fn(&Client) -> Result<Response, Failure>;
+type Write = fn(&Client) -> Result<Response, Error>;
 
 /// Every write that gives a key a new lease.
 const WITH_A_LEASE: [(&str, Write); 4] = [
-    ("set", |client| client.set_with(None, "/k", "v", &with_ttl())),
-    ("create", |client| client.set_with(None, "/k", "v", &Set { prev_exist: 2, ..with_ttl() })),
-    ("refresh", |client| client.set_with(None, "/k", "", &Set { refresh: true, ..with_ttl() })),
-    ("create in order", |client| client.create_in_order("/k", "v", Some(60_000))),
+    ("set", |client| client.keys().set_with("/k", "v", &with_ttl()).wait()),
+    ("create", |client| client.keys().set_with("/k", "v", &with_ttl().prev_exist(PrevExist::NoExist)).wait()),
+    ("refresh", |client| client.keys().set_with("/k", "", &with_ttl().refresh(true)).wait()),
+    ("create in order", |client| {
+        client.keys().create_in_order_with("/k", "v", &CreateInOrderOptions::new().ttl(ms(60_000))).wait()
+    }),
 ];
 
-fn with_ttl() -> Set<'static> {
-    Set { ttl_ms: Some(60_000), ..Set::default() }
+fn with_ttl() -> SetOptions {
+    SetOptions::new().ttl(ms(60_000))
 }
 
 fn granted(server: &ScriptedGrpc) -> Vec<i64> {
@@ -59,14 +63,14 @@ fn a_write_that_met_a_full_store_may_be_there_and_keeps_its_lease() {
         );
         let client = V3.client(&[server.endpoint(), next.endpoint()]);
         let failure = write(&client).expect_err(name);
-        let told = (failure.status, failure.outcome);
-        assert_eq!(told, (ETCD_ERR_API, ETCD_MAYBE_APPLIED), "{name}: {failure:?}");
-        assert!(failure.message.contains("alarm disarm") && failure.message.contains("may have been applied"));
+        let told = (failure.kind(), failure.outcome());
+        assert_eq!(told, (ErrorKind::Api, Outcome::MaybeApplied), "{name}: {failure:?}");
+        assert!(failure.to_string().contains("alarm disarm") && failure.to_string().contains("may have been applied"));
         // Leases are given back in the order of the calls: that of the second one comes after whatever the first one left.
         is_full.store(false, Relaxed);
         let failure = write(&client).expect_err(name);
-        assert_eq!(failure.outcome, ETCD_NOT_APPLIED, "{name}: {failure:?}");
-        wait_until("a lease is given back", || client.get("/k").is_ok() && !revoked(&server).is_empty());
+        assert_eq!(failure.outcome(), Outcome::NotApplied, "{name}: {failure:?}");
+        wait_until("a lease is given back", || client.keys().get("/k").wait().is_ok() && !revoked(&server).is_empty());
         assert_eq!(revoked(&server), granted(&server)[1..], "{name}");
         assert_eq!((writes(&server), writes(&next)), (2, 0), "{name}");
     }
@@ -85,10 +89,10 @@ fn a_write_whose_answer_makes_no_sense_keeps_its_lease() {
         });
         let client = V3.client(&[server.endpoint()]);
         let failure = write(&client).expect_err(name);
-        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_INVALID_RESPONSE, ETCD_MAYBE_APPLIED), "{name}");
+        assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::InvalidResponse, Outcome::MaybeApplied), "{name}");
         is_sane.store(true, Relaxed);
         write(&client).expect_err(name);
-        wait_until("a lease is given back", || client.get("/k").is_ok() && !revoked(&server).is_empty());
+        wait_until("a lease is given back", || client.keys().get("/k").wait().is_ok() && !revoked(&server).is_empty());
         assert_eq!(revoked(&server), granted(&server)[1..], "{name}");
     }
 }
@@ -121,7 +125,7 @@ fn a_refresh_ends_its_side_when_the_answer_is_there_and_not_before() {
     let client = V3.client(&[server.endpoint()]);
     // The third one renews the lease of the first.
     for _ in 0..3 {
-        client.set_with(None, "/k", "", &Set { refresh: true, ..with_ttl() }).expect("refreshed");
+        client.keys().set_with("/k", "", &with_ttl().refresh(true)).wait().expect("refreshed");
     }
     assert_eq!(granted(&server).len(), 2);
     let has_ended = || server.calls().iter().any(|call| call.method.ends_with("/LeaseKeepAlive") && call.is_whole);

@@ -3,9 +3,9 @@
 
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
+use etcd_client::kv::PutOptions;
 use etcd_client::testing::messages::{AuthNamesResponse, AuthRoleGetResponse, Permission, permission};
-use etcd_test_harness::KvPut;
-use etcd_test_harness::capi::status::*;
+use etcd_client::{ErrorKind, Outcome};
 use etcd_test_support::scripted_grpc::frame::Frame;
 use etcd_test_support::{GrpcCall, GrpcReply, ScriptedGrpc};
 use prost::Message;
@@ -39,7 +39,7 @@ fn a_write_that_breaks_off_may_have_been_applied_and_is_not_sent_again() {
             let server = doing(reply.clone());
             let client = V3.client(&[server.endpoint(), next.endpoint()]);
             let failure = operation.run(&client).expect_err(operation.name);
-            assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED, "{} and {reply:?}: {failure:?}", operation.name);
+            assert_eq!(failure.outcome(), Outcome::MaybeApplied, "{} and {reply:?}: {failure:?}", operation.name);
             assert_eq!(writes(&server), 1, "{} and {reply:?}", operation.name);
         }
     }
@@ -55,11 +55,11 @@ fn what_a_member_did_not_take_goes_to_the_next_one() {
         let (server, next) = (doing(reply.clone()), answering());
         let client = V3.client(&[server.endpoint(), next.endpoint()]);
         // A new client would also turn to the next endpoint after 250 ms, however many tries it has had by then.
-        client.get("/k").expect("a first answer");
-        client.create("/k", "v").unwrap_or_else(|failure| panic!("{reply:?}: {failure:?}"));
+        client.keys().get("/k").wait().expect("a first answer");
+        client.keys().create("/k", "v").wait().unwrap_or_else(|failure| panic!("{reply:?}: {failure:?}"));
         assert_eq!((writes(&server), writes(&next)), (tries, 1), "{reply:?}");
-        let failure = V3.client(&[server.endpoint()]).create("/k", "v").expect_err("there is no other");
-        assert_eq!(failure.outcome, ETCD_NOT_APPLIED, "{reply:?}: {failure:?}");
+        let failure = V3.client(&[server.endpoint()]).keys().create("/k", "v").wait().expect_err("there is no other");
+        assert_eq!(failure.outcome(), Outcome::NotApplied, "{reply:?}: {failure:?}");
     }
 }
 
@@ -70,7 +70,7 @@ fn a_write_that_a_new_connection_did_not_take_is_sent_again() {
         0 => GrpcReply::go_away_without_it(),
         _ => answer(call),
     });
-    V3.client(&[server.endpoint()]).create("/k", "v").expect("the second connection");
+    V3.client(&[server.endpoint()]).keys().create("/k", "v").wait().expect("the second connection");
 }
 
 #[test]
@@ -81,7 +81,7 @@ fn a_read_is_repeated_after_the_http_statuses_that_mean_unavailable() {
             0..3 => GrpcReply::http_status(status),
             _ => answer(call),
         });
-        V3.client(&[server.endpoint()]).get("/k").expect("the fourth time");
+        V3.client(&[server.endpoint()]).keys().get("/k").wait().expect("the fourth time");
         assert_eq!(server.connections(), 1);
     }
 }
@@ -99,8 +99,8 @@ fn the_error_names_what_a_proxy_has_said() {
         (GrpcReply::silence().frame(calm_down).close(), "ENHANCE_YOUR_CALM: too_many_pings"),
     ] {
         let server = doing(reply);
-        let failure = V3.client(&[server.endpoint()]).create("/k", "v").expect_err(expected);
-        assert!(failure.message.contains(expected), "{failure:?}");
+        let failure = V3.client(&[server.endpoint()]).keys().create("/k", "v").wait().expect_err(expected);
+        assert!(failure.to_string().contains(expected), "{failure:?}");
     }
 }
 
@@ -113,15 +113,15 @@ fn a_read_that_an_election_has_struck_is_asked_again() {
             true => GrpcReply::refusal(UNAVAILABLE, "etcdserver: leader changed"),
             false => answer(call),
         });
-    V3.client(&[server.endpoint()]).get("/k").expect("the fourth time");
+    V3.client(&[server.endpoint()]).keys().get("/k").wait().expect("the fourth time");
 }
 
 /// A successful transaction without its results: whatever server sent it, the write may have been applied.
 #[test]
 fn a_success_that_makes_no_sense_does_not_say_that_nothing_was_done() {
     let server = doing(GrpcReply::message(&[0x10, 1]));
-    let failure = V3.client(&[server.endpoint()]).create("/k", "v").expect_err("no answer of etcd's");
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_INVALID_RESPONSE, ETCD_MAYBE_APPLIED), "{failure:?}");
+    let failure = V3.client(&[server.endpoint()]).keys().create("/k", "v").wait().expect_err("no answer of etcd's");
+    assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::InvalidResponse, Outcome::MaybeApplied), "{failure:?}");
 }
 
 fn changes_members_or_users(call: &GrpcCall) -> bool {
@@ -164,7 +164,7 @@ fn a_change_of_members_or_users_that_breaks_off_is_not_sent_again() {
         });
         let client = V3.client(&[broken.endpoint(), next.endpoint()]);
         let failure = (call.run)(&client, None).expect_err(call.name);
-        assert_eq!((failure.outcome, changes(&broken)), (ETCD_MAYBE_APPLIED, 1), "{}: {failure:?}", call.name);
+        assert_eq!((failure.outcome(), changes(&broken)), (Outcome::MaybeApplied, 1), "{}: {failure:?}", call.name);
     }
     assert_eq!(changes(&next), 0);
 }
@@ -178,8 +178,9 @@ fn a_proxy_that_bars_the_status_does_not_stop_a_call_that_asks_for_the_version()
         let server = ScriptedGrpc::by(move |call| {
             if call.method.ends_with("/Status") { reply.clone() } else { GrpcReply::message(b"\x0a\x02\x18\x07") }
         });
-        let keeping = KvPut { ignore_lease: true, ..KvPut::default() };
-        assert_eq!(V3.client(&[server.endpoint()]).kv().put_with("k", "v", &keeping).expect("a put").revision, 7);
+        let keeping = PutOptions::new().ignore_lease(true);
+        let put = V3.client(&[server.endpoint()]).kv().put_with("k", "v", &keeping).wait().expect("a put");
+        assert_eq!(put.header.revision, 7);
         assert!(server.calls()[0].method.ends_with("/Status"));
     }
 }
@@ -194,7 +195,7 @@ mod slow {
         let client = V3.client(&[server.endpoint()]);
         std::thread::scope(|scope| {
             for _ in 0..8 {
-                scope.spawn(|| (0..50).for_each(|_| drop(client.create("/k", "v").expect("a write"))));
+                scope.spawn(|| (0..50).for_each(|_| drop(client.keys().create("/k", "v").wait().expect("a write"))));
             }
         });
     }

@@ -2,8 +2,8 @@
 
 use std::sync::{Arc, Mutex};
 
+use etcd_client::Outcome;
 use etcd_client::testing::refusal_code::{KNOWN, VERSIONS};
-use etcd_test_harness::capi::status::*;
 use etcd_test_support::{GrpcReply, ScriptedGrpc};
 
 use crate::member::Protocol::V3;
@@ -68,14 +68,14 @@ mod slow {
                 let what = format!("'{}' with the code {code} of {version}", known.text);
                 *refusal.lock().expect("no panic") = (code, known.text);
                 let before = writes(&next);
-                let created = V3.client(&[server.endpoint(), next.endpoint()]).create("/k", "v");
+                let created = V3.client(&[server.endpoint(), next.endpoint()]).keys().create("/k", "v").wait();
                 if NOT_TAKEN.contains(&known.text) {
                     created.unwrap_or_else(|failure| panic!("{what}: {failure:?}"));
                     assert_eq!(writes(&next), before + 1, "{what}");
                     continue;
                 }
-                let outcome = if OPEN.contains(&known.text) { ETCD_MAYBE_APPLIED } else { ETCD_NOT_APPLIED };
-                assert_eq!(created.expect_err(&what).outcome, outcome, "{what}");
+                let outcome = if OPEN.contains(&known.text) { Outcome::MaybeApplied } else { Outcome::NotApplied };
+                assert_eq!(created.expect_err(&what).outcome(), outcome, "{what}");
                 assert_eq!(writes(&next), before, "{what}: nobody else is asked");
             }
         }

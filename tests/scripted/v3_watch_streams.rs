@@ -1,7 +1,8 @@
 //! The one stream on which a client of etcd v3 has all its watches: its member may answer everything else and still say nothing there.
 
-use etcd_test_harness::capi::status::ETCD_API_UNAUTHORIZED;
-use etcd_test_harness::{Watch, Watcher};
+use etcd_client::ApiCode;
+use etcd_client::keys::Watcher;
+use etcd_test_clients::ms;
 use etcd_test_support::{GrpcReply, ScriptedGrpc, wait_until};
 
 use crate::logins::{AUTHENTICATE, UNAUTHENTICATED, logins, token};
@@ -34,8 +35,8 @@ fn a_stream_that_goes_silent_is_left_without_loss_though_its_member_answers_all_
         _ => Answers,
     });
     let client = V3.client(&[mute.endpoint(), other.endpoint()]);
-    let watcher = watch(&client, &Watch { idle_timeout_ms: 400, ..after(19) });
-    assert_eq!(indexes(&watcher, 4), [20, 21, 22, 23]);
+    let mut watcher = watch(&client, &after(19).idle_timeout(ms(400)));
+    assert_eq!(indexes(&mut watcher, 4), [20, 21, 22, 23]);
     assert_eq!(other.watched_from(), [22]);
     let by_itself = |call: &_| asked(call) == Some(Asked::Check) && !is_on_a_watch_stream(call);
     assert!(mute.calls().iter().any(by_itself), "it was asked, and has answered, that it is alive");
@@ -53,10 +54,10 @@ fn a_quiet_watch_goes_on_from_where_the_store_was_and_not_from_its_last_event() 
         }
         None => answer(call),
     });
-    let watcher = watch(&V3.client(&[server.endpoint()]), &Watch { idle_timeout_ms: 400, ..after(19) });
-    assert_eq!(indexes(&watcher, 1), [20]);
+    let mut watcher = watch(&V3.client(&[server.endpoint()]), &after(19).idle_timeout(ms(400)));
+    assert_eq!(indexes(&mut watcher, 1), [20]);
     // What the store was at one question before has surely come.
-    let from = watched_twice_from(&server, &watcher);
+    let from = watched_twice_from(&server, &mut watcher);
     assert!(from == [20, 101] || from == [20, 201], "{from:?}");
 }
 
@@ -73,17 +74,17 @@ fn a_watch_that_still_reads_its_history_goes_on_behind_its_last_event_and_not_wh
         None if matches!(asked(call), Some(Asked::Watch(_))) => brings_history(call, 5000),
         None => answer(call),
     });
-    let watcher = watch(&V3.client(&[server.endpoint()]), &Watch { idle_timeout_ms: 400, ..after(19) });
-    assert_eq!(indexes(&watcher, 1000), (20..1020).collect::<Vec<_>>());
-    assert_eq!(watched_twice_from(&server, &watcher), [20, 1020]);
+    let mut watcher = watch(&V3.client(&[server.endpoint()]), &after(19).idle_timeout(ms(400)));
+    assert_eq!(indexes(&mut watcher, 1000), (20..1020).collect::<Vec<_>>());
+    assert_eq!(watched_twice_from(&server, &mut watcher), [20, 1020]);
 }
 
 /// From which revisions a watch was asked for, when that has happened twice.
-fn watched_twice_from(server: &ScriptedGrpc, watcher: &Watcher) -> Vec<u64> {
+fn watched_twice_from(server: &ScriptedGrpc, watcher: &mut Watcher) -> Vec<u64> {
     let from = |call: &_| if let Some(Asked::Watch(from)) = asked(call) { Some(from) } else { None };
     let calls = || server.calls().iter().filter_map(from).take(2).collect::<Vec<_>>();
     wait_until("it is watched again", || {
-        drop(watcher.next_within(50));
+        drop(watcher.next().timeout(ms(50)).wait());
         calls().len() == 2
     });
     calls()
@@ -106,8 +107,8 @@ fn a_watch_leaves_a_connection_with_nobody_at_its_end_though_others_to_the_same_
         }
         answer(call)
     });
-    let watcher = watch(&V3.client(&[server.endpoint()]), &Watch { idle_timeout_ms: 400, ..after(19) });
-    assert_eq!(indexes(&watcher, 2), [20, 21]);
+    let mut watcher = watch(&V3.client(&[server.endpoint()]), &after(19).idle_timeout(ms(400)));
+    assert_eq!(indexes(&mut watcher, 2), [20, 21]);
     let calls = server.calls();
     let watched = calls.iter().find(|call| matches!(asked(call), Some(Asked::Watch(_)))).expect("a watch").connection;
     assert!(calls.iter().any(|call| call.connection == watched && !is_on_a_watch_stream(call)), "asked over that one");
@@ -131,12 +132,12 @@ fn watches_that_begin_together_hear_of_their_own_keys_from_a_server_that_answers
         GrpcReply::raw([reply.frames(call.stream).concat(), held].concat())
     });
     let client = V3.client(&[server.endpoint()]);
-    let options = Watch { idle_timeout_ms: 400, ..after(19) };
+    let options = after(19).idle_timeout(ms(400));
     // Each begins when a thread waits for it.
     std::thread::scope(|scope| {
         for key in ["/a", "/b", "/c"] {
-            let watcher = client.watch(key, &options).expect("a watcher");
-            scope.spawn(move || assert_eq!(next(&watcher).node.expect("a node").key, key));
+            let mut watcher = client.keys().watch_with(key, &options).expect("a watcher");
+            scope.spawn(move || assert_eq!(next(&mut watcher).node().expect("a node").key(), key.as_bytes()));
         }
     });
 }
@@ -167,7 +168,7 @@ fn tight_lipped(known: &'static str) -> ScriptedGrpc {
 fn a_program_that_only_watches_logs_in_again_where_a_refusal_does_not_tell_why() {
     let server = tight_lipped("t2");
     let client = V3.client_with(&[server.endpoint()], |config| config.credentials("bob", "hush"));
-    assert_eq!(indexes(&watch(&client, &after(19)), 1), [20]);
+    assert_eq!(indexes(&mut watch(&client, &after(19)), 1), [20]);
     assert_eq!(logins(&server), 2);
 }
 
@@ -175,10 +176,10 @@ fn a_program_that_only_watches_logs_in_again_where_a_refusal_does_not_tell_why()
 fn a_watch_without_the_rights_is_told_so_and_costs_the_others_neither_their_stream_nor_their_login() {
     let server = tight_lipped("t1");
     let client = V3.client_with(&[server.endpoint()], |config| config.credentials("bob", "hush"));
-    let allowed = watch(&client, &after(19));
-    assert_eq!(indexes(&allowed, 1), [20]);
-    let refused = client.watch("/secret", &after(19)).expect("a watcher");
-    assert_eq!(fails(&refused).api_code, ETCD_API_UNAUTHORIZED);
+    let mut allowed = watch(&client, &after(19));
+    assert_eq!(indexes(&mut allowed, 1), [20]);
+    let mut refused = client.keys().watch_with("/secret", &after(19)).expect("a watcher");
+    assert_eq!(fails(&mut refused).api_code(), Some(ApiCode::UNAUTHORIZED));
     let calls = server.calls();
     let streams = calls.iter().filter(|call| is_on_a_watch_stream(call) && call.earlier == 0).count();
     assert_eq!((logins(&server), streams), (1, 1));
@@ -195,9 +196,10 @@ fn of_the_events_of_one_transaction_all_but_the_last_say_that_more_with_their_in
         Some(Asked::Watch(_)) => brings_together(call, 20, &["/k/1", "/other", "/k/2"]),
         _ => answer(call),
     });
-    let watcher = watch(&V3.client(&[server.endpoint()]), &Watch { recursive: true, ..after(19) });
-    let events = [(); 2].map(|()| next(&watcher));
-    let told = events.each_ref().map(|event| (&*event.node.as_ref().expect("a node").key, event.more_follow));
-    assert_eq!(told, [("/k/1", true), ("/k/2", false)]);
-    assert!(events[0].json.contains("\"moreFollow\":true") && !events[1].json.contains("moreFollow"));
+    let mut watcher = watch(&V3.client(&[server.endpoint()]), &after(19).recursive(true));
+    let events = [(); 2].map(|()| next(&mut watcher));
+    let told = events.each_ref().map(|event| (event.node().expect("a node").key(), event.more_follow()));
+    assert_eq!(told, [(&b"/k/1"[..], true), (b"/k/2", false)]);
+    let json = events.map(|event| event.to_json().expect("JSON"));
+    assert!(json[0].contains("\"moreFollow\":true") && !json[1].contains("moreFollow"));
 }

@@ -1,7 +1,8 @@
 //! Every answer that a watch can get, sensible or not: nothing is lost, nothing comes twice, nothing spins.
 
-use etcd_client::capi::status::*;
-use etcd_test_harness::{Client, Watch};
+use etcd_client::keys::WatchOptions;
+use etcd_client::{ApiCode, ErrorKind};
+use etcd_test_clients::{ValueText, client_over_v2, ms};
 use etcd_test_support::{Place, Reply, ScriptedServer};
 
 use crate::watching::*;
@@ -12,9 +13,9 @@ fn two_events_in_one_answer_are_both_delivered_in_one_event_mode_too() {
         vec![Reply::etcd(200, 30, &format!("{}{}", event(31), event(32)))],
         stream(32, &[]),
     );
-    let client = Client::over_v2(&server.endpoint());
-    let watcher = watch(&client, &Watch { stream: false, ..Watch::default() });
-    assert_eq!(indexes(&watcher, 2), [31, 32]);
+    let client = client_over_v2(&server.endpoint());
+    let mut watcher = watch(&client, &WatchOptions::new().stream(false));
+    assert_eq!(indexes(&mut watcher, 2), [31, 32]);
     server.wait_for_requests(2);
     assert_eq!(wait_indexes(&server.requests()), [0, 33]);
 }
@@ -33,9 +34,9 @@ fn cut_after(cut: usize, is_stream: bool) {
             _ => stream(33, &[]),
         })
     });
-    let client = Client::over_v2(&server.endpoint());
-    let watcher = watch(&client, &Watch { stream: is_stream, ..Watch::default() });
-    assert_eq!(indexes(&watcher, 3), [31, 32, 33], "cut after {cut} bytes, stream: {is_stream}");
+    let client = client_over_v2(&server.endpoint());
+    let mut watcher = watch(&client, &WatchOptions::new().stream(is_stream));
+    assert_eq!(indexes(&mut watcher, 3), [31, 32, 33], "cut after {cut} bytes, stream: {is_stream}");
     let again = wait_indexes(&server.requests())[1];
     assert!((31..=33).contains(&again), "cut after {cut} bytes: resumed at {again}");
 }
@@ -45,10 +46,10 @@ fn cut_after(cut: usize, is_stream: bool) {
 fn an_empty_body_is_asked_for_again_and_not_in_a_hot_loop() {
     let ask = |stream| {
         let server = ScriptedServer::always(Reply::etcd(200, 30, ""));
-        let client = Client::over_v2(&server.endpoint());
-        let watcher = watch(&client, &Watch { stream, ..Watch::default() });
-        let failure = watcher.next_within(1500).expect_err("nothing comes");
-        assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{failure:?}");
+        let client = client_over_v2(&server.endpoint());
+        let mut watcher = watch(&client, &WatchOptions::new().stream(stream));
+        let failure = watcher.next().timeout(ms(1500)).wait().expect_err("nothing comes");
+        assert_eq!(failure.kind(), ErrorKind::DeadlineExceeded, "{failure:?}");
         let asked = server.requests().len();
         assert!((3..=12).contains(&asked), "{asked} requests in 1.5 seconds");
         let at = wait_indexes(&server.requests());
@@ -67,13 +68,13 @@ fn an_empty_body_after_a_while_is_followed_by_the_event() {
             20 => Reply::etcd(200, 19, ""),
             _ => crate::watching::stream(19, &[event(20)]),
         });
-        let client = Client::over_v2(&server.endpoint());
-        let options = Watch { stream, ..after(19) };
-        let watcher = watch(&client, &options);
+        let client = client_over_v2(&server.endpoint());
+        let options = after(19).stream(stream);
+        let mut watcher = watch(&client, &options);
         if stream {
-            assert_eq!(indexes(&watcher, 1), [20]);
+            assert_eq!(indexes(&mut watcher, 1), [20]);
         } else {
-            watcher.next_within(200).expect_err("the same index again, as in Go");
+            watcher.next().timeout(ms(200)).wait().expect_err("the same index again, as in Go");
             assert!(wait_indexes(&server.requests()).iter().all(|index| *index == 20));
         }
     }
@@ -101,12 +102,12 @@ fn what_is_no_event_is_told_and_the_position_stays() {
     for (body, is_stream) in cases.iter().flat_map(|body| [(body, true), (body, false)]) {
         let bad = if is_stream { head(19).unfinished_chunks([*body]) } else { Reply::etcd(200, 19, body) };
         let server = ScriptedServer::sequence_then(vec![bad], stream(19, &[event(20)]));
-        let client = Client::over_v2(&server.endpoint());
-        let watcher = watch(&client, &Watch { stream: is_stream, ..after(19) });
-        let failure = fails(&watcher);
-        assert_eq!(failure.status, ETCD_ERR_INVALID_RESPONSE, "{body}: {failure:?}");
-        assert!(failure.message.contains(&server.endpoint()), "it says who: {failure:?}");
-        assert_eq!(indexes(&watcher, 1), [20], "{body}: the watch goes on");
+        let client = client_over_v2(&server.endpoint());
+        let mut watcher = watch(&client, &after(19).stream(is_stream));
+        let failure = fails(&mut watcher);
+        assert_eq!(failure.kind(), ErrorKind::InvalidResponse, "{body}: {failure:?}");
+        assert!(failure.to_string().contains(&server.endpoint()), "it says who: {failure:?}");
+        assert_eq!(indexes(&mut watcher, 1), [20], "{body}: the watch goes on");
         assert_eq!(wait_indexes(&server.requests()), [20, 20], "{body}");
     }
 }
@@ -115,40 +116,44 @@ fn what_is_no_event_is_told_and_the_position_stays() {
 fn an_answer_that_ends_in_the_middle_of_an_event_is_told_and_the_watch_goes_on() {
     for body in ["null", r#"{"action":"set""#] {
         let server = ScriptedServer::sequence(vec![Reply::etcd(200, 19, body), one(20)]);
-        let client = Client::over_v2(&server.endpoint());
-        let watcher = watch(&client, &Watch { stream: false, ..after(19) });
-        let failure = fails(&watcher);
-        assert_eq!(failure.status, ETCD_ERR_INVALID_RESPONSE, "{body}: {failure:?}");
-        assert!(failure.message.contains("ends in the middle of an event"), "{body}: {failure:?}");
-        assert_eq!(indexes(&watcher, 1), [20], "{body}");
+        let client = client_over_v2(&server.endpoint());
+        let mut watcher = watch(&client, &after(19).stream(false));
+        let failure = fails(&mut watcher);
+        assert_eq!(failure.kind(), ErrorKind::InvalidResponse, "{body}: {failure:?}");
+        assert!(failure.to_string().contains("ends in the middle of an event"), "{body}: {failure:?}");
+        assert_eq!(indexes(&mut watcher, 1), [20], "{body}");
     }
 }
 
 #[test]
 fn bad_heads_are_told_and_the_watch_goes_on() {
-    let cases: Vec<(Reply, i32, i32)> = vec![
-        (stream(19, &[event(20)]).header("Content-Encoding", "gzip"), ETCD_ERR_INVALID_RESPONSE, 200),
-        (Reply::new(200).header("X-Etcd-Index", "many").unfinished_chunks([event(20)]), ETCD_ERR_INVALID_RESPONSE, 0),
-        (Reply::new(204), ETCD_ERR_INVALID_RESPONSE, 204),
+    let cases: Vec<(Reply, ErrorKind, Option<u16>)> = vec![
+        (stream(19, &[event(20)]).header("Content-Encoding", "gzip"), ErrorKind::InvalidResponse, Some(200)),
+        (
+            Reply::new(200).header("X-Etcd-Index", "many").unfinished_chunks([event(20)]),
+            ErrorKind::InvalidResponse,
+            None,
+        ),
+        (Reply::new(204), ErrorKind::InvalidResponse, Some(204)),
         // HTTPWatcherNextFail: 418 with an empty body, 404 with an error of etcd.
-        (Reply::new(418), ETCD_ERR_INVALID_RESPONSE, 418),
-        (refusal(404, 100, 30), ETCD_ERR_API, 404),
-        (refusal(401, 110, 0), ETCD_ERR_API, 401),
-        (refusal(400, 401, 5000), ETCD_ERR_API, 400),
-        (Reply::new(500).body("broken"), ETCD_ERR_CLUSTER, 0),
-        (Reply::new(503), ETCD_ERR_CLUSTER, 0),
-        (refusal(500, 300, 0), ETCD_ERR_CLUSTER, 0),
-        (Reply::raw("no HTTP at all\r\n\r\n").close_at(Place::End), ETCD_ERR_CLUSTER, 0),
-        (Reply::hang_up(), ETCD_ERR_CLUSTER, 0),
+        (Reply::new(418), ErrorKind::InvalidResponse, Some(418)),
+        (refusal(404, 100, 30), ErrorKind::Api, Some(404)),
+        (refusal(401, 110, 0), ErrorKind::Api, Some(401)),
+        (refusal(400, 401, 5000), ErrorKind::Api, Some(400)),
+        (Reply::new(500).body("broken"), ErrorKind::Cluster, None),
+        (Reply::new(503), ErrorKind::Cluster, None),
+        (refusal(500, 300, 0), ErrorKind::Cluster, None),
+        (Reply::raw("no HTTP at all\r\n\r\n").close_at(Place::End), ErrorKind::Cluster, None),
+        (Reply::hang_up(), ErrorKind::Cluster, None),
     ];
     for (bad, status, http_status) in cases {
         let shown = format!("{bad:?}");
         let server = ScriptedServer::sequence_then(vec![bad], stream(19, &[event(20)]));
-        let client = Client::over_v2(&server.endpoint());
-        let watcher = watch(&client, &after(19));
-        let failure = fails(&watcher);
-        assert_eq!((failure.status, failure.http_status), (status, http_status), "{shown}: {failure:?}");
-        assert_eq!(indexes(&watcher, 1), [20], "{shown}");
+        let client = client_over_v2(&server.endpoint());
+        let mut watcher = watch(&client, &after(19));
+        let failure = fails(&mut watcher);
+        assert_eq!((failure.kind(), failure.http_status()), (status, http_status), "{shown}: {failure:?}");
+        assert_eq!(indexes(&mut watcher, 1), [20], "{shown}");
         assert_eq!(wait_indexes(&server.requests()), [20, 20], "{shown}");
     }
 }
@@ -156,18 +161,18 @@ fn bad_heads_are_told_and_the_watch_goes_on() {
 #[test]
 fn a_refusal_names_code_and_index() {
     let server = ScriptedServer::always(refusal(400, 401, 5000));
-    let client = Client::over_v2(&server.endpoint());
-    let failure = fails(&watch(&client, &after(19)));
-    assert_eq!((failure.api_code, failure.api_index), (ETCD_API_EVENT_INDEX_CLEARED, 5000));
-    assert_eq!(failure.endpoint, Some(server.endpoint()));
+    let client = client_over_v2(&server.endpoint());
+    let failure = fails(&mut watch(&client, &after(19)));
+    assert_eq!((failure.api_code(), failure.api_index()), (Some(ApiCode::EVENT_INDEX_CLEARED), Some(5000)));
+    assert_eq!(failure.endpoint(), Some(server.endpoint().as_str()));
 }
 
 #[test]
 fn the_missing_api_is_told() {
     let server = ScriptedServer::always(Reply::v2_off());
-    let client = Client::over_v2(&server.endpoint());
-    let failure = fails(&watch(&client, &Watch::default()));
-    assert_eq!(failure.status, ETCD_ERR_API_NOT_SERVED, "{failure:?}");
+    let client = client_over_v2(&server.endpoint());
+    let failure = fails(&mut watch(&client, &WatchOptions::new()));
+    assert_eq!(failure.kind(), ErrorKind::ApiNotServed, "{failure:?}");
 }
 
 #[test]
@@ -176,11 +181,11 @@ fn an_event_from_before_the_position_is_refused_and_gaps_are_fine() {
         vec![stream(19, &[event(25), event(25)])],
         stream(25, &[event(900), event(u64::MAX)]),
     );
-    let client = Client::over_v2(&server.endpoint());
-    let watcher = watch(&client, &after(19));
-    assert_eq!(indexes(&watcher, 1), [25]);
-    assert_eq!(fails(&watcher).status, ETCD_ERR_INVALID_RESPONSE, "the same event twice");
-    assert_eq!(indexes(&watcher, 2), [900, u64::MAX]);
+    let client = client_over_v2(&server.endpoint());
+    let mut watcher = watch(&client, &after(19));
+    assert_eq!(indexes(&mut watcher, 1), [25]);
+    assert_eq!(fails(&mut watcher).kind(), ErrorKind::InvalidResponse, "the same event twice");
+    assert_eq!(indexes(&mut watcher, 2), [900, u64::MAX]);
     assert_eq!(wait_indexes(&server.requests())[..2], [20, 26]);
 }
 
@@ -192,9 +197,9 @@ fn a_removal_that_a_stream_tells_twice_is_one_event() {
             |index| event(index).replace("\"set\"", &format!("\"{action}\"")).replace("\"value\":\"v26\",", "");
         let events = [event(25), removal(26), removal(26), event(27), removal(28), removal(28), removal(30)];
         let server = ScriptedServer::always(stream(19, &events));
-        let client = Client::over_v2(&server.endpoint());
-        let watcher = watch(&client, &after(24));
-        assert_eq!(indexes(&watcher, 5), [25, 26, 27, 28, 30], "{action}");
+        let client = client_over_v2(&server.endpoint());
+        let mut watcher = watch(&client, &after(24));
+        assert_eq!(indexes(&mut watcher, 5), [25, 26, 27, 28, 30], "{action}");
         assert_eq!(wait_indexes(&server.requests()), [25], "{action}: in one request");
     }
 }
@@ -204,9 +209,9 @@ fn a_server_without_the_index_header_is_watched_all_the_same() {
     let bare = |events: &[String]| Reply::new(200).unfinished_chunks(events.to_vec());
     let server =
         ScriptedServer::sequence_then(vec![bare(&[event(20), event(25)]).reset_at(Place::End)], bare(&[event(26)]));
-    let client = Client::over_v2(&server.endpoint());
-    let watcher = watch(&client, &Watch::default());
-    assert_eq!(indexes(&watcher, 3), [20, 25, 26]);
+    let client = client_over_v2(&server.endpoint());
+    let mut watcher = watch(&client, &WatchOptions::new());
+    assert_eq!(indexes(&mut watcher, 3), [20, 25, 26]);
     assert_eq!(wait_indexes(&server.requests()), [0, 26]);
 }
 
@@ -214,7 +219,7 @@ fn a_server_without_the_index_header_is_watched_all_the_same() {
 fn white_space_hides_no_event() {
     let pieces: Vec<String> = (0..64).map(|_| " \r\n\t".repeat(4096)).chain([event(31)]).collect();
     let server = ScriptedServer::always(head(30).unfinished_chunks(pieces));
-    assert_eq!(next(&watch(&Client::over_v2(&server.endpoint()), &Watch::default())).value(), "v31");
+    assert_eq!(next(&mut watch(&client_over_v2(&server.endpoint()), &WatchOptions::new())).value_text(), "v31");
 }
 
 mod slow {
@@ -226,8 +231,8 @@ mod slow {
         for size in 1..=body.len() {
             let pieces: Vec<Vec<u8>> = body.as_bytes().chunks(size).map(<[u8]>::to_vec).collect();
             let server = ScriptedServer::always(head(30).unfinished_chunks(pieces));
-            let client = Client::over_v2(&server.endpoint());
-            assert_eq!(indexes(&watch(&client, &Watch::default()), 3), [31, 33, 34], "pieces of {size} bytes");
+            let client = client_over_v2(&server.endpoint());
+            assert_eq!(indexes(&mut watch(&client, &WatchOptions::new()), 3), [31, 33, 34], "pieces of {size} bytes");
         }
     }
 
@@ -248,8 +253,8 @@ mod slow {
     #[test]
     fn an_event_of_megabytes_is_delivered() {
         let server = ScriptedServer::always(stream(30, &[event_of("/k", &"x".repeat(3 << 20), 31), event(32)]));
-        let client = Client::over_v2(&server.endpoint());
-        let watcher = watch(&client, &Watch::default());
-        assert_eq!((next(&watcher).value().len(), next(&watcher).value()), (3 << 20, "v32"));
+        let client = client_over_v2(&server.endpoint());
+        let mut watcher = watch(&client, &WatchOptions::new());
+        assert_eq!((next(&mut watcher).value_text().len(), next(&mut watcher).value_text()), (3 << 20, "v32"));
     }
 }

@@ -2,8 +2,9 @@
 
 use std::time::Duration;
 
-use etcd_client::capi::status::*;
-use etcd_test_harness::{Client, Watch};
+use etcd_client::keys::WatchOptions;
+use etcd_client::{ApiCode, ErrorKind};
+use etcd_test_clients::{ValueText, client_over_v2};
 use etcd_test_support::{Place, Reply, ScriptedServer};
 
 use crate::carriers::is_on_reqwest;
@@ -39,8 +40,12 @@ fn an_event_is_found_however_its_body_is_framed() {
         for size in [1, 7, answer.len()] {
             let reply = Reply::raw(answer.clone()).stall_at(Place::End).drip(size, Duration::from_micros(1));
             let server = answering_once(reply);
-            let client = Client::over_v2(&server.endpoint());
-            assert_eq!(next(&watch(&client, &Watch::default())).value(), "v31", "{answer:?} in pieces of {size} bytes");
+            let client = client_over_v2(&server.endpoint());
+            assert_eq!(
+                next(&mut watch(&client, &WatchOptions::new())).value_text(),
+                "v31",
+                "{answer:?} in pieces of {size} bytes"
+            );
         }
     }
 }
@@ -58,11 +63,14 @@ fn a_body_that_makes_no_sense_is_left_and_told() {
     ];
     for (body, word) in bodies {
         let server = ScriptedServer::always(Reply::raw(format!("{CHUNKED}{body}")).stall_at(Place::End));
-        let client = Client::over_v2(&server.endpoint());
-        let failure = fails(&watch(&client, &Watch::default()));
-        assert_eq!(failure.status, ETCD_ERR_CLUSTER, "{word}: {failure:?}");
-        assert_eq!(failure.list.first().map(|first| first.status), Some(ETCD_ERR_INVALID_RESPONSE), "{failure:?}");
-        assert!(failure.message.contains("not answer in HTTP") && failure.message.contains(word), "{failure:?}");
+        let client = client_over_v2(&server.endpoint());
+        let failure = fails(&mut watch(&client, &WatchOptions::new()));
+        assert_eq!(failure.kind(), ErrorKind::Cluster, "{word}: {failure:?}");
+        assert_eq!(failure.list().next().map(|first| first.kind()), Some(ErrorKind::InvalidResponse), "{failure:?}");
+        assert!(
+            failure.to_string().contains("not answer in HTTP") && failure.to_string().contains(word),
+            "{failure:?}"
+        );
     }
 }
 
@@ -70,8 +78,8 @@ fn a_body_that_makes_no_sense_is_left_and_told() {
 fn a_chunk_of_the_largest_size_is_read_as_it_comes() {
     let body = format!("ffffffffffffffff\r\n{}{}", event(31), event(32));
     let server = ScriptedServer::always(Reply::raw(format!("{CHUNKED}{body}")).stall_at(Place::End));
-    let client = Client::over_v2(&server.endpoint());
-    assert_eq!(indexes(&watch(&client, &Watch::default()), 2), [31, 32]);
+    let client = client_over_v2(&server.endpoint());
+    assert_eq!(indexes(&mut watch(&client, &WatchOptions::new()), 2), [31, 32]);
 }
 
 #[test]
@@ -79,9 +87,9 @@ fn a_body_that_is_cut_off_is_not_taken_for_its_end() {
     for body in [format!("{}5\r\nab", chunk(&event(31))), chunk(&event(31)), format!("{}0\r\n", chunk(&event(31)))] {
         let cut_off = Reply::raw(format!("{CHUNKED}{body}")).close_at(Place::End);
         let server = ScriptedServer::sequence_then(vec![cut_off], stream(31, &[event(32)]));
-        let client = Client::over_v2(&server.endpoint());
-        let watcher = watch(&client, &Watch::default());
-        assert_eq!(indexes(&watcher, 2), [31, 32], "{body:?}");
+        let client = client_over_v2(&server.endpoint());
+        let mut watcher = watch(&client, &WatchOptions::new());
+        assert_eq!(indexes(&mut watcher, 2), [31, 32], "{body:?}");
         assert_eq!(server.connections(), 2, "{body:?}");
     }
 }
@@ -101,9 +109,9 @@ fn the_connection_of_a_watch_that_has_ended_cleanly_carries_the_next_request_and
     for (answer, connections) in answers {
         for stream in [true, false] {
             let server = answering_once(Reply::raw(answer.clone()));
-            let client = Client::over_v2(&server.endpoint());
-            let watcher = watch(&client, &Watch { stream, idle_timeout_ms: 0, ..Watch::default() });
-            assert_eq!(next(&watcher).value(), "v31", "{answer:?}");
+            let client = client_over_v2(&server.endpoint());
+            let mut watcher = watch(&client, &WatchOptions::new().stream(stream).idle_timeout(Duration::ZERO));
+            assert_eq!(next(&mut watcher).value_text(), "v31", "{answer:?}");
             server.wait_for_requests(2);
             assert_eq!(server.connections(), connections, "{answer:?}, stream: {stream}");
         }
@@ -120,20 +128,24 @@ fn the_connection_of_a_watch_that_was_left_in_the_middle_of_its_body_carries_not
         index @ 26..=30 => head(30).chunks([event(index)]),
         index => panic!("nobody asks for {index}"),
     });
-    let client = Client::over_v2(&server.endpoint());
-    let watcher = watch(&client, &Watch { idle_timeout_ms: 0, ..after(20) });
-    assert_eq!(indexes(&watcher, 7), [25, 26, 27, 28, 29, 30, 31]);
+    let client = client_over_v2(&server.endpoint());
+    let mut watcher = watch(&client, &after(20).idle_timeout(Duration::ZERO));
+    assert_eq!(indexes(&mut watcher, 7), [25, 26, 27, 28, 29, 30, 31]);
     server.wait_for_ended(1);
 }
 
 #[test]
 fn the_body_of_a_refusal_is_read_to_its_end_and_its_connection_is_used_again() {
     let server = ScriptedServer::sequence_then(vec![refusal(400, 401, 2000)], stream(30, &[event(31)]));
-    let client = Client::over_v2(&server.endpoint());
-    let watcher = watch(&client, &Watch { idle_timeout_ms: 0, ..Watch::default() });
-    let failure = fails(&watcher);
-    assert_eq!((failure.status, failure.api_code), (ETCD_ERR_API, 401), "{failure:?}");
-    assert_eq!(next(&watcher).value(), "v31");
+    let client = client_over_v2(&server.endpoint());
+    let mut watcher = watch(&client, &WatchOptions::new().idle_timeout(Duration::ZERO));
+    let failure = fails(&mut watcher);
+    assert_eq!(
+        (failure.kind(), failure.api_code()),
+        (ErrorKind::Api, Some(ApiCode::EVENT_INDEX_CLEARED)),
+        "{failure:?}"
+    );
+    assert_eq!(next(&mut watcher).value_text(), "v31");
     assert_eq!(server.connections(), 1);
 }
 
@@ -144,7 +156,7 @@ fn a_head_of_a_watch_without_an_end_is_no_answer() {
     let interim = (!is_on_reqwest()).then_some(interim);
     for head in interim.into_iter().chain([format!("HTTP/1.1 200 OK\r\nX-Endless: {}", "x".repeat(1 << 20))]) {
         let server = ScriptedServer::always(Reply::raw(head).stall_at(Place::End));
-        let failure = fails(&watch(&Client::over_v2(&server.endpoint()), &Watch::default()));
-        assert!(failure.message.contains("65536 bytes"), "{failure:?}");
+        let failure = fails(&mut watch(&client_over_v2(&server.endpoint()), &WatchOptions::new()));
+        assert!(failure.to_string().contains("65536 bytes"), "{failure:?}");
     }
 }

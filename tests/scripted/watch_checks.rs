@@ -4,12 +4,11 @@ use std::collections::HashSet;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use etcd_client::capi::client::log::ETCD_LOG_WARN;
-use etcd_client::capi::status::*;
-use etcd_test_harness::{Client, Config, Watch, Watcher};
+use etcd_client::keys::Watcher;
+use etcd_client::{ApiCode, Client, ErrorKind, LogLevel};
+use etcd_test_clients::{Journal, client_over_v2, config_over_v2, ms};
 use etcd_test_support::{Gate, Place, Reply, Request, ScriptedServer, wait_until};
 
-use crate::log::Journal;
 use crate::watching::*;
 
 fn is_history_check(request: &Request) -> bool {
@@ -26,10 +25,10 @@ fn permitting(right: &str, mut script: impl FnMut(&Request) -> Reply + Send + 's
     })
 }
 
-fn assert_quiet(watchers: &[Watcher]) {
+fn assert_quiet(watchers: &mut [Watcher]) {
     for watcher in watchers {
-        let failure = watcher.next_within(5).expect_err("nothing has happened to the key");
-        assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{failure:?}");
+        let failure = watcher.next().timeout(ms(5)).wait().expect_err("nothing has happened to the key");
+        assert_eq!(failure.kind(), ErrorKind::DeadlineExceeded, "{failure:?}");
     }
 }
 
@@ -43,7 +42,7 @@ fn a_user_with_narrow_rights_gets_what_a_dead_connection_has_missed() {
             request if request.path() == "/v2/keys/k" => head(400).unfinished_chunks(["{"]),
             _ => alive(400),
         });
-        assert_eq!(indexes(&watch(&Client::over_v2(&server.endpoint()), &after(30)), 1), [40], "{right}");
+        assert_eq!(indexes(&mut watch(&client_over_v2(&server.endpoint()), &after(30)), 1), [40], "{right}");
     }
 }
 
@@ -54,10 +53,10 @@ fn a_user_with_narrow_rights_is_told_of_a_replaced_store() {
         Some(_) => stream(5, &[]),
         None => alive(5),
     });
-    let watcher = watch(&Client::over_v2(&server.endpoint()), &after(99));
-    assert_eq!(indexes(&watcher, 1), [100]);
-    let failure = fails(&watcher);
-    assert!(failure.message.contains("a store at index 5"), "{failure:?}");
+    let mut watcher = watch(&client_over_v2(&server.endpoint()), &after(99));
+    assert_eq!(indexes(&mut watcher, 1), [100]);
+    let failure = fails(&mut watcher);
+    assert!(failure.to_string().contains("a store at index 5"), "{failure:?}");
 }
 
 #[test]
@@ -76,10 +75,13 @@ fn a_member_that_lags_is_no_restored_store_and_all_watchers_share_the_read_that_
         }
         None => alive(100).wait_at(Place::Start, &all_have_returned),
     });
-    let client = Client::over_v2(&server.endpoint());
-    let watchers = [(); WATCHERS].map(|()| watch(&client, &Watch { idle_timeout_ms: 60_000, ..after(99) }));
-    watchers.iter().for_each(|watcher| assert_eq!(indexes(watcher, 1), [100]));
-    watchers.iter().for_each(|watcher| assert_eq!(indexes(watcher, 1), [101]));
+    let client = client_over_v2(&server.endpoint());
+    let mut watchers = [(); WATCHERS].map(|()| watch(&client, &after(99).idle_timeout(ms(60_000))));
+    for index in [100, 101] {
+        for watcher in &mut watchers {
+            assert_eq!(indexes(watcher, 1), [index]);
+        }
+    }
     let reads = server.requests().iter().filter(|request| is_check(request)).count();
     assert!((1..WATCHERS / 2).contains(&reads), "{reads}");
 }
@@ -92,25 +94,25 @@ fn a_restore_is_noticed_behind_a_proxy_that_holds_the_next_request_back() {
             Some(_) => Reply::raw(""),
             None => alive(99),
         });
-        let watcher = watch(&Client::over_v2(&server.endpoint()), &Watch { stream, ..after(99) });
-        assert_eq!(indexes(&watcher, 1), [100]);
-        let failure = fails(&watcher);
-        assert!(failure.message.contains("a store at index 99"), "{failure:?}");
+        let mut watcher = watch(&client_over_v2(&server.endpoint()), &after(99).stream(stream));
+        assert_eq!(indexes(&mut watcher, 1), [100]);
+        let failure = fails(&mut watcher);
+        assert!(failure.to_string().contains("a store at index 99"), "{failure:?}");
     }
 }
 
 #[test]
 fn a_restore_is_noticed_by_a_watcher_whose_connection_has_died_in_silence() {
     let server = ScriptedServer::by(|request| if is_watch(request) { stream(120, &[]) } else { alive(100) });
-    let failure = fails(&watch(&Client::over_v2(&server.endpoint()), &after(120)));
-    assert!(failure.message.contains("a store at index 100"), "{failure:?}");
+    let failure = fails(&mut watch(&client_over_v2(&server.endpoint()), &after(120)));
+    assert!(failure.to_string().contains("a store at index 100"), "{failure:?}");
 }
 
 #[test]
 fn a_get_that_refuses_isolated_members_needs_only_its_own_rights() {
     let server = permitting("/k*", |_| alive(30));
-    let client = Config::over_v2(&[server.endpoint()]).refuse_isolated(true).build();
-    assert_eq!(client.get("/k").expect_err("there is no key").api_code, ETCD_API_KEY_NOT_FOUND);
+    let client = Client::new(config_over_v2(&[server.endpoint()]).set("refuse_isolated", "true")).expect("a client");
+    assert_eq!(client.keys().get("/k").wait().expect_err("there is no key").api_code(), Some(ApiCode::KEY_NOT_FOUND));
     // An alarm of the v3 store would make that page negative.
     assert!(server.requests().iter().all(|request| request.path() != "/health"));
 }
@@ -118,9 +120,9 @@ fn a_get_that_refuses_isolated_members_needs_only_its_own_rights() {
 #[test]
 fn a_refused_probe_is_not_repeated() {
     let server = permitting("/k*", |request| if is_watch(request) { stream(30, &[]) } else { alive(30) });
-    let watchers = [watch(&Client::over_v2(&server.endpoint()), &after(30))];
+    let mut watchers = [watch(&client_over_v2(&server.endpoint()), &after(30))];
     wait_until("there were three probes", || {
-        assert_quiet(&watchers);
+        assert_quiet(&mut watchers);
         server.requests().iter().filter(|request| request.query().contains("quorum=true")).count() >= 3
     });
     assert_eq!(server.requests().iter().filter(|request| is_check(request)).count(), 1);
@@ -140,10 +142,10 @@ fn a_late_answer_to_an_earlier_probe_counts_for_all_watchers() {
         resent.open();
         Reply::raw("")
     });
-    let client = Client::over_v2(&server.endpoint());
-    let watchers = [(); 3].map(|()| watch(&client, &Watch { idle_timeout_ms: 60_000, ..after(30) }));
+    let client = client_over_v2(&server.endpoint());
+    let mut watchers = [(); 3].map(|()| watch(&client, &after(30).idle_timeout(ms(60_000))));
     std::thread::scope(|scope| {
-        for watcher in &watchers {
+        for watcher in &mut watchers {
             scope.spawn(|| assert_eq!(indexes(watcher, 1), [40]));
         }
     });
@@ -167,11 +169,12 @@ mod slow {
         });
         let journal = Journal::new();
         let client =
-            journal.on(Config::over_v2(&[server.endpoint()]), ETCD_LOG_WARN).credentials("app", "secret").build();
-        let watchers: Vec<_> =
-            (0..40).map(|key| client.watch(&format!("/{key}"), &after(30)).expect("a watcher")).collect();
+            Client::new(journal.on(config_over_v2(&[server.endpoint()]), LogLevel::Warn).credentials("app", "secret"))
+                .expect("a client");
+        let mut watchers: Vec<_> =
+            (0..40).map(|key| client.keys().watch_with(&format!("/{key}"), &after(30)).expect("a watcher")).collect();
         wait_until("four watchers have checked the history", || {
-            assert_quiet(&watchers);
+            assert_quiet(&mut watchers);
             checks.lock().expect("no panic").len() >= 4
         });
         let checks = checks.lock().expect("no panic")[..4].to_vec();
@@ -179,7 +182,7 @@ mod slow {
         assert!(checks[3].0 - checks[0].0 >= 2 * 15 * HASHING, "{checks:?}");
         assert_eq!(checks.iter().map(|(_, key)| key).collect::<HashSet<_>>().len(), 4, "{checks:?}");
         wait_until("a warning says that the checks are late", || {
-            assert_quiet(&watchers);
+            assert_quiet(&mut watchers);
             journal.lines().iter().any(|(_, line)| line.contains("Use one recursive watcher"))
         });
     }

@@ -1,10 +1,13 @@
 //! Watches on members that refuse, hang, reset and fall silent: the same position at the next one, and no spinning.
 
+use std::pin::pin;
+use std::task::{self, Waker};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_client::capi::status::*;
-use etcd_test_harness::{Client, Watch, Watcher};
+use etcd_client::ErrorKind;
+use etcd_client::keys::{WatchOptions, Watcher};
+use etcd_test_clients::{client_over_v2, kinds, ms};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Gate, HangingListener, Place, Reply, ScriptedServer, refused_endpoint, wait_until};
 
@@ -13,10 +16,10 @@ use crate::member::Protocol::V2;
 use crate::member::{Asked, Member, Protocol};
 use crate::watching::*;
 
-const SHORT_IDLE: i64 = 400;
+const SHORT_IDLE: Duration = ms(400);
 
-fn impatient(index: u64) -> Watch {
-    Watch { idle_timeout_ms: SHORT_IDLE, ..after(index) }
+fn impatient(index: u64) -> WatchOptions {
+    after(index).idle_timeout(SHORT_IDLE)
 }
 
 /// Brings this to every watch, and is asked in vain whether it is alive.
@@ -32,7 +35,7 @@ fn the_next_endpoint_is_asked_for_the_same_index(protocol: Protocol) {
     for first in firsts.iter().map(Member::endpoint).chain([refused.endpoint()]) {
         let second = protocol.member(Answers);
         let client = protocol.client(&[first.clone(), second.endpoint()]);
-        assert_eq!(indexes(&watch(&client, &after(19)), 1), [20], "{first}");
+        assert_eq!(indexes(&mut watch(&client, &after(19)), 1), [20], "{first}");
         assert_eq!(second.watched_from(), [20]);
     }
 }
@@ -49,7 +52,7 @@ fn a_member_that_cannot_be_reached_or_does_not_answer_costs_the_idle_timeout() {
                 let second = V2.member(Answers);
                 let client = V2.client(&[first.clone(), second.endpoint()]);
                 let started = Instant::now();
-                assert_eq!(indexes(&watch(&client, &impatient(19)), 1), [20], "{first}");
+                assert_eq!(indexes(&mut watch(&client, &impatient(19)), 1), [20], "{first}");
                 // Ample time for the history, and then as long as a member may be silent.
                 assert!(started.elapsed() < Duration::from_millis(4000), "{first}: {:?}", started.elapsed());
                 assert_eq!(second.watched_from()[0], 20);
@@ -62,7 +65,7 @@ fn a_member_that_cannot_be_reached_or_does_not_answer_costs_the_idle_timeout() {
 fn a_member_that_falls_silent_after_events_is_left_without_loss() {
     let (first, second) = (falls_silent(19, &[20, 21]), V2.member(Answers));
     let client = V2.client_of([&first, &second]);
-    assert_eq!(indexes(&watch(&client, &impatient(19)), 3), [20, 21, 22]);
+    assert_eq!(indexes(&mut watch(&client, &impatient(19)), 3), [20, 21, 22]);
     assert_eq!(second.watched_from()[0], 22);
 }
 
@@ -70,8 +73,8 @@ fn a_member_that_falls_silent_after_events_is_left_without_loss() {
 fn without_an_idle_timeout_silence_is_trusted_as_in_go() {
     let member = V2.member_by(|asked| if asked == Asked::Check { Answers } else { Brings(19, vec![]) });
     let client = V2.client_of([&member]);
-    let watcher = watch(&client, &Watch { idle_timeout_ms: 0, ..after(19) });
-    assert_eq!(watcher.next_within(1500).expect_err("silence").status, ETCD_ERR_DEADLINE_EXCEEDED);
+    let mut watcher = watch(&client, &after(19).idle_timeout(Duration::ZERO));
+    assert_eq!(watcher.next().timeout(ms(1500)).wait().expect_err("silence").kind(), ErrorKind::DeadlineExceeded);
     assert_eq!((member.checks(), member.watched_from().len()), (0, 1));
 }
 
@@ -79,12 +82,12 @@ fn without_an_idle_timeout_silence_is_trusted_as_in_go() {
 fn is_not_held_up(first: &Member, by_a_patient_one_that: impl Fn() -> bool) {
     let second = V2.member(Answers);
     let client = V2.client_of([first, &second]);
-    let patient = watch(&client, &Watch { idle_timeout_ms: 60_000, ..after(19) });
-    let impatient = watch(&client, &impatient(19));
-    patient.next_within(100).expect_err("silence");
+    let mut patient = watch(&client, &after(19).idle_timeout(ms(60_000)));
+    let mut impatient = watch(&client, &impatient(19));
+    patient.next().timeout(ms(100)).wait().expect_err("silence");
     wait_until("the patient one waits for the member", by_a_patient_one_that);
     let started = Instant::now();
-    assert_eq!(indexes(&impatient, 1), [20]);
+    assert_eq!(indexes(&mut impatient, 1), [20]);
     assert!(started.elapsed() < Duration::from_secs(5), "{:?}", started.elapsed());
 }
 
@@ -106,31 +109,33 @@ fn when_all_are_down_the_reader_is_told_and_when_one_is_back_the_same_watch_goes
     let is_up = gate.clone();
     let member = protocol.member_by(move |_| if is_up.is_open() { Answers } else { IsBehindABrokenGateway });
     let refused = refused_endpoint();
-    let watcher = watch(&protocol.client(&[member.endpoint(), refused.endpoint()]), &after(19));
+    let mut watcher = watch(&protocol.client(&[member.endpoint(), refused.endpoint()]), &after(19));
     for _ in 0..3 {
-        let failure = fails(&watcher);
-        assert_eq!(failure.status, ETCD_ERR_CLUSTER, "{failure:?}");
-        let mut statuses = failure.statuses();
-        statuses.sort_unstable();
-        let mut expected = [ETCD_ERR_CONNECT, ETCD_ERR_HTTP_STATUS];
-        expected.sort_unstable();
-        assert_eq!(statuses, expected);
+        let failure = fails(&mut watcher);
+        assert_eq!(failure.kind(), ErrorKind::Cluster, "{failure:?}");
+        assert!(
+            matches!(
+                kinds(&failure)[..],
+                [ErrorKind::Connect, ErrorKind::HttpStatus] | [ErrorKind::HttpStatus, ErrorKind::Connect]
+            ),
+            "{failure:?}"
+        );
         for endpoint in [member.endpoint(), refused.endpoint()] {
-            assert!(failure.message.contains(&endpoint), "{failure:?}");
+            assert!(failure.to_string().contains(&endpoint), "{failure:?}");
         }
     }
     gate.open();
-    assert_eq!(next_in_spite_of_failures(&watcher), 20);
+    assert_eq!(next_in_spite_of_failures(&mut watcher), 20);
     assert!(member.watched_from().iter().all(|index| [0, 20, 21].contains(index)));
 }
 
 /// Failures that were on their way come first.
-fn next_in_spite_of_failures(watcher: &Watcher) -> u64 {
+fn next_in_spite_of_failures(watcher: &mut Watcher) -> u64 {
     let until = Instant::now() + Duration::from_secs(10);
     loop {
-        match watcher.next_within(PATIENCE_MS) {
-            Ok(event) => return event.node.expect("a node").modified_index,
-            Err(failure) => assert!(failure.status == ETCD_ERR_CLUSTER && Instant::now() < until, "{failure:?}"),
+        match watcher.next().timeout(PATIENCE).wait() {
+            Ok(event) => return event.node().expect("a node").modified_index(),
+            Err(failure) => assert!(failure.kind() == ErrorKind::Cluster && Instant::now() < until, "{failure:?}"),
         }
     }
 }
@@ -147,35 +152,35 @@ fn errors_do_not_pile_up_while_nobody_reads() {
         }
         _ => Answers,
     });
-    let watcher = watch(&V2.client_of([&member]), &after(19));
-    assert_eq!(fails(&watcher).status, ETCD_ERR_CLUSTER);
+    let mut watcher = watch(&V2.client_of([&member]), &after(19));
+    assert_eq!(fails(&mut watcher).kind(), ErrorKind::Cluster);
     wait_until("it was asked again and again", || member.asked().len() >= 5);
     gate.open();
     is_answered.wait();
-    assert_eq!(indexes(&watcher, 1), [20], "what was wrong while nobody waited is of no interest");
+    assert_eq!(indexes(&mut watcher, 1), [20], "what was wrong while nobody waited is of no interest");
 }
 
 #[test]
 fn a_failing_member_is_not_asked_in_a_hot_loop_by_any_reader() {
     const TIME: Duration = Duration::from_millis(1500);
-    let nobody = |_: &Watcher| thread::sleep(TIME);
-    let eager = |watcher: &Watcher| drop(failures_for(watcher, TIME, 500));
-    let polling = |watcher: &Watcher| {
+    let nobody = |_: &mut Watcher| thread::sleep(TIME);
+    let eager = |watcher: &mut Watcher| drop(failures_for(watcher, TIME, ms(500)));
+    let polling = |watcher: &mut Watcher| {
         let until = Instant::now() + TIME;
         while Instant::now() < until {
-            watcher.next_within(1).expect_err("it fails");
+            watcher.next().timeout(ms(1)).wait().expect_err("it fails");
             thread::sleep(Duration::from_millis(20));
         }
     };
-    let readers: [fn(&Watcher); 3] = [nobody, eager, polling];
+    let readers: [fn(&mut Watcher); 3] = [nobody, eager, polling];
     let failures = [IsBehindABrokenGateway, HasNoLeader, HangsUp, Refuses, HangsUpAt(Place::AfterHead)];
     thread::scope(|scope| {
         for (does, reader) in failures.iter().flat_map(|does| readers.iter().map(move |reader| (does, reader))) {
             scope.spawn(move || {
                 let member = V2.member(does.clone());
-                let watcher = watch(&V2.client_of([&member]), &after(19));
-                watcher.next_within(500).expect_err("it fails");
-                reader(&watcher);
+                let mut watcher = watch(&V2.client_of([&member]), &after(19));
+                watcher.next().timeout(ms(500)).wait().expect_err("it fails");
+                reader(&mut watcher);
                 let count = member.asked().len();
                 assert!(count <= 15, "{count} requests in {TIME:?}: {does:?}");
             });
@@ -187,8 +192,8 @@ fn a_failing_member_is_not_asked_in_a_hot_loop_by_any_reader() {
 fn a_member_that_fails_slowly_or_ends_each_watch_at_once_is_not_asked_in_a_hot_loop_either() {
     for reply in [Reply::new(500).drip(10, Duration::from_millis(1)), Reply::etcd(200, 30, "")] {
         let server = ScriptedServer::always(reply.clone());
-        let client = Client::over_v2(&server.endpoint());
-        drop(failures_for(&watch(&client, &after(19)), Duration::from_millis(1000), 300));
+        let client = client_over_v2(&server.endpoint());
+        drop(failures_for(&mut watch(&client, &after(19)), ms(1000), ms(300)));
         let count = server.requests().len();
         assert!(count <= 12, "{count} requests in a second: {reply:?}");
     }
@@ -201,8 +206,8 @@ fn a_watch_from_now_on_that_broke_before_its_first_event_resumes_where_it_began(
         Asked::Watch(from) => Brings(from - 1, vec![from, from + 1]),
         _ => Answers,
     });
-    let watcher = watch(&protocol.client_of([&member]), &Watch::default());
-    assert_eq!(indexes(&watcher, 2), [31, 32]);
+    let mut watcher = watch(&protocol.client_of([&member]), &WatchOptions::new());
+    assert_eq!(indexes(&mut watcher, 2), [31, 32]);
     assert_eq!(member.watched_from()[..2], [0, 31]);
 }
 
@@ -212,8 +217,8 @@ fn the_only_endpoint_has_failed_when_it_breaks_a_new_watch_again(protocol: Proto
         Asked::Watch(_) => BringsAndResets(30, vec![]),
         _ => Answers,
     });
-    let watcher = watch(&protocol.client_of([&member]), &after(30));
-    assert_eq!(fails(&watcher).status, ETCD_ERR_CLUSTER);
+    let mut watcher = watch(&protocol.client_of([&member]), &after(30));
+    assert_eq!(fails(&mut watcher).kind(), ErrorKind::Cluster);
     assert!(member.watched_from().len() >= 2, "{:?}", member.asked());
 }
 
@@ -233,9 +238,9 @@ fn a_watch_of_single_events_that_broke_before_its_first_event_resumes_where_it_b
             _ => stream(44, &[]),
         }
     });
-    let client = Client::over_v2(&server.endpoint());
-    let watcher = watch(&client, &Watch { stream: false, ..Watch::default() });
-    assert_eq!(indexes(&watcher, 4), [42, 43, 44, 45]);
+    let client = client_over_v2(&server.endpoint());
+    let mut watcher = watch(&client, &WatchOptions::new().stream(false));
+    assert_eq!(indexes(&mut watcher, 4), [42, 43, 44, 45]);
 }
 
 #[test]
@@ -250,9 +255,9 @@ fn a_stream_that_the_server_ends_is_caught_up_with_on_the_same_member() {
             (_, index) => panic!("{index}"),
         }
     });
-    let client = Client::over_v2(&server.endpoint());
-    let watcher = watch(&client, &Watch::default());
-    assert_eq!(indexes(&watcher, 12), (31..=42).collect::<Vec<_>>());
+    let client = client_over_v2(&server.endpoint());
+    let mut watcher = watch(&client, &WatchOptions::new());
+    assert_eq!(indexes(&mut watcher, 12), (31..=42).collect::<Vec<_>>());
 }
 
 // It has not seen 21 and 22 yet when the watch gets there.
@@ -267,28 +272,30 @@ fn a_member_that_lags_behind_brings_nothing_twice(protocol: Protocol) {
         Asked::Watch(from) => Brings(20, (from.max(21)..=23).collect()),
         _ => Answers,
     });
-    let watcher = watch(&protocol.client_of([&first, &second]), &Watch::default());
-    assert_eq!(indexes(&watcher, 2), [21, 22]);
+    let mut watcher = watch(&protocol.client_of([&first, &second]), &WatchOptions::new());
+    assert_eq!(indexes(&mut watcher, 2), [21, 22]);
     drop(first);
-    assert_eq!(next_in_spite_of_failures(&watcher), 23);
+    assert_eq!(next_in_spite_of_failures(&mut watcher), 23);
 }
 
 #[test]
 fn a_hundred_quiet_watches_ask_their_member_as_often_as_one() {
-    const IDLE: i64 = 1000;
+    const IDLE: Duration = ms(1000);
     let member = V2.member_by(|asked| if asked == Asked::Check { Answers } else { Brings(30, vec![]) });
     let client = V2.client_of([&member]);
-    let quiet = Watch { idle_timeout_ms: IDLE, ..Watch::default() };
-    let watchers: Vec<_> = (0..100).map(|_| watch(&client, &quiet)).collect();
-    let look = |watcher: &Watcher| drop(watcher.next_within(1).expect_err("quiet"));
-    // On a busy machine the time may be over before a watch has begun.
-    wait_until("all are there", || {
-        let are_there = member.watched_from().len() >= watchers.len();
-        are_there || {
-            watchers.iter().for_each(look);
-            false
-        }
-    });
+    let quiet = WatchOptions::new().idle_timeout(IDLE);
+    // A new watch pauses one that nobody reads if there are many of those, so each has a reader until all have begun.
+    let mut watchers = Vec::new();
+    let mut reads = Vec::new();
+    for _ in 0..100 {
+        let mut watcher = watch(&client, &quiet);
+        reads.push(watcher.next().start());
+        watchers.push(watcher);
+    }
+    wait_until("all are there", || member.watched_from().len() >= watchers.len());
+    for read in reads {
+        assert!(pin!(read).poll(&mut task::Context::from_waker(Waker::noop())).is_pending(), "it is quiet");
+    }
     let (before, started) = (member.checks(), Instant::now());
     wait_until("three idle timeouts have passed", || started.elapsed() > Duration::from_millis(3000));
     let asked = member.checks() - before;
@@ -300,11 +307,11 @@ fn a_hundred_quiet_watches_ask_their_member_as_often_as_one() {
 fn new_endpoints_are_where_a_broken_watch_goes_on(protocol: Protocol) {
     let (old, new) = (protocol.member(Answers), protocol.member(Answers));
     let client = protocol.client_of([&old]);
-    let watcher = watch(&client, &after(19));
-    assert_eq!(indexes(&watcher, 1), [20]);
-    client.set_endpoints(&[new.endpoint()]).expect("valid");
+    let mut watcher = watch(&client, &after(19));
+    assert_eq!(indexes(&mut watcher, 1), [20]);
+    client.set_endpoints([new.endpoint()]).expect("valid");
     drop(old);
-    assert_eq!(indexes(&watcher, 1), [21]);
+    assert_eq!(indexes(&mut watcher, 1), [21]);
 }
 
 mod slow {
@@ -320,15 +327,15 @@ mod slow {
             Asked::Check => Answers,
             _ => Brings(19, vec![]),
         });
-        let watcher = watch(&V2.client_of([&first, &second]), &impatient(19));
+        let mut watcher = watch(&V2.client_of([&first, &second]), &impatient(19));
         wait_until("the second has answered that it is alive", || {
-            watcher.next_within(100).expect_err("quiet");
+            watcher.next().timeout(ms(100)).wait().expect_err("quiet");
             second.checks() >= 4
         });
         dies.open();
         let from = first.asked().len();
-        let failure = fails(&watcher);
-        assert_eq!(failure.statuses().len(), 2, "{failure:?}");
+        let failure = fails(&mut watcher);
+        assert_eq!(kinds(&failure).len(), 2, "{failure:?}");
         assert!(first.asked().len() > from, "the first was asked again before it was called dead: {failure:?}");
     }
 }

@@ -3,9 +3,9 @@
 use std::collections::HashSet;
 use std::time::{Duration, Instant};
 
-use etcd_client::capi::keys::response::ETCD_ACTION_RESYNC;
-use etcd_client::capi::status::*;
-use etcd_test_harness::{Client, Watch};
+use etcd_client::keys::{Action, WatchOptions};
+use etcd_client::{ApiCode, ErrorKind};
+use etcd_test_clients::{ValueText, client_over_v2, kinds, ms};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Gate, Place, Reply, ScriptedServer, wait_until};
 
@@ -17,8 +17,12 @@ use crate::watching::*;
 #[on_both_protocols]
 fn a_watch_that_has_fallen_out_of_the_history_says_so(protocol: Protocol) {
     let member = protocol.member_by(|asked| if matches!(asked, Asked::Watch(_)) { HasForgotten } else { Answers });
-    let failure = fails(&watch(&protocol.client_of([&member]), &after(19)));
-    assert_eq!((failure.status, failure.api_code), (ETCD_ERR_API, ETCD_API_EVENT_INDEX_CLEARED), "{failure:?}");
+    let failure = fails(&mut watch(&protocol.client_of([&member]), &after(19)));
+    assert_eq!(
+        (failure.kind(), failure.api_code()),
+        (ErrorKind::Api, Some(ApiCode::EVENT_INDEX_CLEARED)),
+        "{failure:?}"
+    );
 }
 
 #[on_both_protocols]
@@ -28,15 +32,15 @@ fn a_resync_gives_the_state_and_the_watch_goes_on_from_its_index(protocol: Proto
         Asked::Watch(from) => Brings(from - 1, vec![from + 1]),
         _ => Answers,
     });
-    let watcher = watch(&protocol.client_of([&member]), &Watch { resync: true, ..after(19) });
-    let state = next(&watcher);
-    assert_eq!((state.action_number, state.index, state.value()), (ETCD_ACTION_RESYNC, 30, "/k"));
-    assert_eq!(indexes(&watcher, 1), [32]);
+    let mut watcher = watch(&protocol.client_of([&member]), &after(19).resync(true));
+    let state = next(&mut watcher);
+    assert_eq!((state.action(), state.index(), state.value_text()), (Action::Resync, 30, "/k"));
+    assert_eq!(indexes(&mut watcher, 1), [32]);
     assert_eq!(member.watched_from()[..2], [20, 31]);
     assert!(member.asked().contains(&Asked::QuorumRead), "{:?}", member.asked());
 }
 
-// A reader takes ETCD_ERR_DEADLINE_EXCEEDED for the end of its own context: "no event so far".
+// A reader takes `DeadlineExceeded` for the end of its own context: "no event so far".
 #[on_both_protocols]
 fn a_state_that_does_not_come_in_time_is_an_outage_and_not_the_deadline_of_the_reader(protocol: Protocol) {
     let member = protocol.member_by(|asked| match asked {
@@ -44,18 +48,18 @@ fn a_state_that_does_not_come_in_time_is_an_outage_and_not_the_deadline_of_the_r
         Asked::QuorumRead => IsSilent,
         _ => Answers,
     });
-    let client = protocol.client_with(&[member.endpoint()], |config| config.request_timeout_ms(300));
-    let failure = fails(&watch(&client, &Watch { resync: true, ..after(19) }));
-    assert_eq!((failure.status, failure.statuses()[0]), (ETCD_ERR_CLUSTER, ETCD_ERR_TIMEOUT), "{failure:?}");
+    let client = protocol.client_with(&[member.endpoint()], |config| config.request_timeout(ms(300)));
+    let failure = fails(&mut watch(&client, &after(19).resync(true)));
+    assert_eq!((failure.kind(), kinds(&failure)[0]), (ErrorKind::Cluster, ErrorKind::Timeout), "{failure:?}");
 }
 
 #[test]
 fn resyncs_that_lead_nowhere_do_not_spin() {
     let member = V2.member_by(|asked| if matches!(asked, Asked::Watch(_)) { HasForgotten } else { Answers });
-    let watcher = watch(&V2.client_of([&member]), &Watch { resync: true, ..after(19) });
+    let mut watcher = watch(&V2.client_of([&member]), &after(19).resync(true));
     let until = Instant::now() + Duration::from_millis(1500);
     while Instant::now() < until {
-        watcher.next_within(100).ok();
+        watcher.next().timeout(ms(100)).wait().ok();
     }
     let asked = member.asked().len();
     assert!(asked <= 30, "{asked} requests in 1.5 seconds");
@@ -79,16 +83,16 @@ fn another_cluster_is_told_or_its_state_is_handed_over_and_its_watch_begins_ther
                 (_, index) => panic!("{index}"),
             }
         });
-        let client = Client::over_v2(&server.endpoint());
-        let watcher = watch(&client, &Watch { resync, ..after(19) });
-        assert_eq!(indexes(&watcher, 1), [20]);
+        let client = client_over_v2(&server.endpoint());
+        let mut watcher = watch(&client, &after(19).resync(resync));
+        assert_eq!(indexes(&mut watcher, 1), [20]);
         if resync {
-            assert_eq!(next(&watcher).action_number, ETCD_ACTION_RESYNC);
-            assert_eq!(indexes(&watcher, 1), [6], "the index of the new cluster counts");
+            assert_eq!(next(&mut watcher).action(), Action::Resync);
+            assert_eq!(indexes(&mut watcher, 1), [6], "the index of the new cluster counts");
         } else {
-            let failure = fails(&watcher);
-            assert_eq!(failure.status, ETCD_ERR_INVALID_RESPONSE);
-            assert!(failure.message.contains("cluster other"), "{failure:?}");
+            let failure = fails(&mut watcher);
+            assert_eq!(failure.kind(), ErrorKind::InvalidResponse);
+            assert!(failure.to_string().contains("cluster other"), "{failure:?}");
         }
     }
 }
@@ -114,12 +118,12 @@ fn another_cluster_stays_another_one_when_its_state_cannot_be_read_at_once() {
             (_, index) => panic!("{index}"),
         }
     });
-    let client = Client::over_v2(&server.endpoint());
-    let watcher = watch(&client, &Watch { resync: true, ..after(19) });
-    assert_eq!(indexes(&watcher, 1), [20]);
-    assert_eq!(fails(&watcher).api_code, 110);
-    assert_eq!(next(&watcher).action_number, ETCD_ACTION_RESYNC);
-    assert_eq!(indexes(&watcher, 1), [16], "nothing of the new cluster is left out");
+    let client = client_over_v2(&server.endpoint());
+    let mut watcher = watch(&client, &after(19).resync(true));
+    assert_eq!(indexes(&mut watcher, 1), [20]);
+    assert_eq!(fails(&mut watcher).api_code(), Some(ApiCode::UNAUTHORIZED));
+    assert_eq!(next(&mut watcher).action(), Action::Resync);
+    assert_eq!(indexes(&mut watcher, 1), [16], "nothing of the new cluster is left out");
 }
 
 // Silence is not the same as nothing: only a head without an event after it says that the history holds none.
@@ -134,15 +138,15 @@ fn history_that_answers_late_is_waited_for() {
             request if wait_index(request) <= 13 => one(15).drip(40, Duration::from_millis(150)),
             _ => head(20).unfinished_chunks(Vec::<String>::new()),
         });
-        let client = Client::over_v2(&server.endpoint());
-        let watcher = watch(&client, &after(10));
-        assert_eq!(indexes(&watcher, 1), [12]);
+        let client = client_over_v2(&server.endpoint());
+        let mut watcher = watch(&client, &after(10));
+        assert_eq!(indexes(&mut watcher, 1), [12]);
         if place == Place::Start {
             let started = Instant::now();
             wait_until("longer than the history takes", || started.elapsed() > Duration::from_millis(2500));
             server.release();
         }
-        assert_eq!(indexes(&watcher, 1), [15], "{place:?}: what happened at 15 is lost");
+        assert_eq!(indexes(&mut watcher, 1), [15], "{place:?}: what happened at 15 is lost");
     }
 }
 
@@ -155,13 +159,13 @@ fn a_stream_whose_event_from_the_history_comes_late_loses_nothing() {
         request if wait_index(request) <= 14 => one(14),
         _ => head(20).chunks([event(21)]),
     });
-    let client = Client::over_v2(&server.endpoint());
-    let watcher = watch(&client, &after(10));
+    let client = client_over_v2(&server.endpoint());
+    let mut watcher = watch(&client, &after(10));
     let started = Instant::now();
-    watcher.next_within(1800).expect_err("the member is alive, and silent");
+    watcher.next().timeout(ms(1800)).wait().expect_err("the member is alive, and silent");
     assert!(started.elapsed() > Duration::from_millis(1700));
     server.release();
-    assert_eq!(indexes(&watcher, 3), [12, 14, 21]);
+    assert_eq!(indexes(&mut watcher, 3), [12, 14, 21]);
 }
 
 #[test]
@@ -174,10 +178,10 @@ fn a_quiet_watch_on_a_store_that_outruns_its_history_is_not_thrown_out_of_it() {
         request if wait_index(request) > 0 && wait_index(request) + 1000 < store() => refusal(400, 401, store()),
         _ => stream(store(), &[]),
     });
-    let client = Client::over_v2(&server.endpoint());
-    let watcher = watch(&client, &Watch { idle_timeout_ms: 1000, ..Watch::default() });
-    let failure = watcher.next_within(4500).expect_err("it is quiet");
-    assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{failure:?}");
+    let client = client_over_v2(&server.endpoint());
+    let mut watcher = watch(&client, &WatchOptions::new().idle_timeout(ms(1000)));
+    let failure = watcher.next().timeout(ms(4500)).wait().expect_err("it is quiet");
+    assert_eq!(failure.kind(), ErrorKind::DeadlineExceeded, "{failure:?}");
     assert!(server.requests().iter().filter(|request| is_check(request)).count() >= 3);
 }
 
@@ -204,8 +208,8 @@ fn a_quiet_watch_keeps_up_with_busy_hidden_keys_below_it() {
             _ => stream(store, &[event(store + 1)]),
         }
     });
-    let watcher = watch(&Client::over_v2(&server.endpoint()), &Watch { recursive: true, ..Watch::default() });
-    assert_eq!(indexes(&watcher, 1), [LAST + 1]);
+    let mut watcher = watch(&client_over_v2(&server.endpoint()), &WatchOptions::new().recursive(true));
+    assert_eq!(indexes(&mut watcher, 1), [LAST + 1]);
 }
 
 mod slow {
@@ -224,10 +228,13 @@ mod slow {
                 (_, Some(11)) => stream(200, &[event_of("/large", "", 11)]),
                 (_, Some(index)) => head(index).chunks([event_of("/large", &large, index)]),
             });
-        let client = Client::over_v2(&server.endpoint());
-        let unread: Vec<_> = (0..3).map(|_| client.watch("/large", &after(10)).expect("a watcher")).collect();
+        let client = client_over_v2(&server.endpoint());
+        let mut unread: Vec<_> =
+            (0..3).map(|_| client.keys().watch_with("/large", &after(10)).expect("a watcher")).collect();
         // A watcher begins when a thread waits for it.
-        unread.iter().for_each(|watcher| assert_eq!(indexes(watcher, 1), [11]));
+        for watcher in &mut unread {
+            assert_eq!(indexes(watcher, 1), [11]);
+        }
         let (mut asked, mut since) = (0, Instant::now());
         wait_until("their queues are full", || {
             let now = server.requests().len();
@@ -236,7 +243,7 @@ mod slow {
             }
             asked > unread.len() * 3 && since.elapsed() > Duration::from_millis(500)
         });
-        assert_eq!(indexes(&watch(&client, &after(10)), 190), (11..=200).collect::<Vec<_>>());
+        assert_eq!(indexes(&mut watch(&client, &after(10)), 190), (11..=200).collect::<Vec<_>>());
         let connections: HashSet<_> =
             server.requests().iter().filter(|request| request.path() == "/v2/keys/k").map(|it| it.connection).collect();
         assert!(connections.len() > 20, "{} requests at once", connections.len());

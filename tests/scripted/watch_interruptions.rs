@@ -1,13 +1,12 @@
 //! Whatever a watch is doing, it can be ended from anywhere at once; and what has come is not lost by it.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicPtr, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_client::capi::keys::watcher::{etcd_watcher, etcd_watcher_free, etcd_watcher_next};
-use etcd_client::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, Watch, Watcher};
+use etcd_client::keys::WatchOptions;
+use etcd_client::{Client, Config, Context, ErrorKind};
+use etcd_test_clients::{ValueText, client_over_v2, config_over_v2, ms};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Gate, HangingListener, Place, Reply, ScriptedServer, refused_endpoint, wait_until};
 
@@ -22,7 +21,7 @@ const AT_ONCE: Duration = Duration::from_millis(500);
 struct Stuck {
     name: &'static str,
     endpoint: String,
-    options: Watch,
+    options: WatchOptions,
     /// Waits until it is stuck there.
     reached: Box<dyn Fn()>,
     _keeps: Box<dyn std::any::Any>,
@@ -60,7 +59,7 @@ fn places(protocol: Protocol) -> Vec<Stuck> {
         stuck_at("half a head", protocol.member(StallsAt(Place::MidHead)), was_asked),
         stuck_at("an event", brings(Brings(30, vec![])), is_watched),
         stuck_at("half an event", brings(StallsAt(Place::MidBody)), is_watched),
-        Stuck { options: Watch { resync: true, ..after(10) }, ..state },
+        Stuck { options: after(10).resync(true), ..state },
         stuck_without_a_connection("back-off", refused.endpoint(), refused),
     ];
     if protocol == Protocol::V2 {
@@ -84,29 +83,29 @@ fn the_history() -> Stuck {
 }
 
 /// Blocks in `next` at each place, interrupts it, and checks how it ends and how fast.
-fn interrupted_by(protocol: Protocol, status: i32, interrupt: impl Fn(&Client, &Watcher, &Context)) {
+fn interrupted_by(protocol: Protocol, status: ErrorKind, interrupt: impl Fn(&Client, &Context)) {
     for place in places(protocol) {
         let client = protocol.client(std::slice::from_ref(&place.endpoint));
-        let watcher = watch(&client, &place.options);
+        let mut watcher = watch(&client, &place.options);
         let context = Context::new();
         thread::scope(|scope| {
             let waiting = scope.spawn(|| {
                 loop {
-                    match watcher.next_with(Some(&context)) {
+                    match watcher.next().context(&context).wait() {
                         // What is on the way there.
                         Ok(_) => {}
-                        Err(failure) if failure.status == ETCD_ERR_CLUSTER => {}
+                        Err(failure) if failure.kind() == ErrorKind::Cluster => {}
                         Err(failure) => return (failure, Instant::now()),
                     }
                 }
             });
             (place.reached)();
             let interrupted = Instant::now();
-            interrupt(&client, &watcher, &context);
+            interrupt(&client, &context);
             let took = interrupted.elapsed();
             assert!(took < AT_ONCE, "{}: the interruption itself took {took:?}", place.name);
             let (failure, returned) = waiting.join().expect("no panic");
-            assert_eq!(failure.status, status, "{}: {failure:?}", place.name);
+            assert_eq!(failure.kind(), status, "{}: {failure:?}", place.name);
             let took = returned.saturating_duration_since(interrupted);
             assert!(took < AT_ONCE, "{}: {took:?}", place.name);
         });
@@ -115,17 +114,12 @@ fn interrupted_by(protocol: Protocol, status: i32, interrupt: impl Fn(&Client, &
 
 #[on_both_protocols]
 fn a_cancelled_context_wakes_next_wherever_it_is(protocol: Protocol) {
-    interrupted_by(protocol, ETCD_ERR_CANCELED, |_, _, context| context.cancel());
-}
-
-#[on_both_protocols]
-fn stop_wakes_next_wherever_it_is_and_waits_for_it(protocol: Protocol) {
-    interrupted_by(protocol, ETCD_ERR_CLOSED, |_, watcher, _| assert_eq!(watcher.stop(10_000), ETCD_OK));
+    interrupted_by(protocol, ErrorKind::Canceled, |_, context| context.cancel());
 }
 
 #[on_both_protocols]
 fn the_close_of_the_client_wakes_next_wherever_it_is(protocol: Protocol) {
-    interrupted_by(protocol, ETCD_ERR_CLOSED, |client, _, _| client.close(10_000).expect("closed in time"));
+    interrupted_by(protocol, ErrorKind::Closed, |client, _| client.close(ms(10_000)).expect("closed in time"));
 }
 
 #[on_both_protocols]
@@ -133,18 +127,18 @@ fn a_deadline_ends_next_wherever_it_is(protocol: Protocol) {
     let places = places(protocol);
     thread::scope(|scope| {
         for place in &places {
-            let (name, endpoint, options) = (place.name, place.endpoint.clone(), place.options);
+            let (name, endpoint, options) = (place.name, place.endpoint.clone(), &place.options);
             scope.spawn(move || {
-                let watcher = watch(&protocol.client(&[endpoint]), &options);
-                let (started, context) = (Instant::now(), Context::with_timeout_ms(300));
+                let mut watcher = watch(&protocol.client(&[endpoint]), options);
+                let (started, context) = (Instant::now(), Context::with_timeout(ms(300)));
                 let failure = loop {
-                    match watcher.next_with(Some(&context)) {
+                    match watcher.next().context(&context).wait() {
                         Ok(_) => {}
-                        Err(failure) if failure.status == ETCD_ERR_CLUSTER => {}
+                        Err(failure) if failure.kind() == ErrorKind::Cluster => {}
                         Err(failure) => break failure,
                     }
                 };
-                assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{name}: {failure:?}");
+                assert_eq!(failure.kind(), ErrorKind::DeadlineExceeded, "{name}: {failure:?}");
                 let took = started.elapsed();
                 assert!(took >= Duration::from_millis(300) && took < Duration::from_millis(1300), "{name}: {took:?}");
             });
@@ -152,58 +146,51 @@ fn a_deadline_ends_next_wherever_it_is(protocol: Protocol) {
     });
 }
 
-pub(crate) fn raw_next(watcher: *mut etcd_watcher) -> i32 {
-    // SAFETY: the test keeps the watcher alive until this call has begun; the outputs may be NULL.
-    unsafe { etcd_watcher_next(watcher, std::ptr::null(), std::ptr::null_mut(), std::ptr::null_mut()) }
-}
-
 #[on_both_protocols]
-fn free_in_another_thread_wakes_next_wherever_it_is(protocol: Protocol) {
+fn a_drop_in_another_thread_wakes_next_wherever_it_is(protocol: Protocol) {
     for place in places(protocol) {
         let client = protocol.client(std::slice::from_ref(&place.endpoint));
-        let watcher = watch(&client, &place.options);
-        let raw = AtomicPtr::new(watcher.raw());
-        std::mem::forget(watcher);
-        thread::scope(|scope| {
-            let waiting = scope.spawn(|| {
-                // Errors and events on the way there are few; the last call is blocked when the free comes.
-                let mut status = ETCD_OK;
-                for _ in 0..if matches!(place.name, "the history") { 2 } else { 1 } {
-                    status = raw_next(raw.load(Ordering::SeqCst));
-                }
-                (status, Instant::now())
-            });
-            if place.name == "back-off" {
-                // There next returns by itself.
-                assert_eq!(waiting.join().expect("no panic").0, ETCD_ERR_CLUSTER);
-                // SAFETY: no thread uses it any more.
-                unsafe { etcd_watcher_free(raw.load(Ordering::SeqCst)) };
-                return;
+        let mut watcher = watch(&client, &place.options);
+        // The history brings an event on the way. The last call is blocked when the drop comes.
+        let on_the_way = (place.name == "the history").then(|| watcher.next());
+        let last = watcher.next();
+        let waiting = thread::spawn(|| {
+            if let Some(call) = on_the_way {
+                drop(call.wait());
             }
-            (place.reached)();
-            // The second call of the reader must have begun, which nothing but time can tell.
-            thread::sleep(Duration::from_millis(100));
-            let freed = Instant::now();
-            // SAFETY: the reader is inside its last call, and does not touch the pointer again.
-            unsafe { etcd_watcher_free(raw.load(Ordering::SeqCst)) };
-            let (status, returned) = waiting.join().expect("no panic");
-            assert_eq!(status, ETCD_ERR_CLOSED, "{}", place.name);
-            assert!(returned.saturating_duration_since(freed) < AT_ONCE, "{}", place.name);
+            let failure = last.wait().expect_err("no event");
+            (failure, Instant::now())
         });
+        if place.name == "back-off" {
+            // There next returns by itself.
+            assert_eq!(waiting.join().expect("no panic").0.kind(), ErrorKind::Cluster);
+            continue;
+        }
+        (place.reached)();
+        // The last call of the reader must have begun, which nothing but time can tell.
+        thread::sleep(ms(100));
+        let dropped = Instant::now();
+        drop(watcher);
+        let (failure, returned) = waiting.join().expect("no panic");
+        assert_eq!(failure.kind(), ErrorKind::Closed, "{}", place.name);
+        assert!(returned.saturating_duration_since(dropped) < AT_ONCE, "{}", place.name);
     }
 }
 
 #[on_both_protocols]
 fn a_context_that_is_over_takes_no_event_and_makes_no_traffic(protocol: Protocol) {
     let member = bringing(protocol, vec![31]);
-    let watcher = watch(&protocol.client_of([&member]), &after(30));
+    let mut watcher = watch(&protocol.client_of([&member]), &after(30));
     let cancelled = Context::new();
     cancelled.cancel();
-    assert_eq!(watcher.next_with(Some(&cancelled)).expect_err("cancelled").status, ETCD_ERR_CANCELED);
-    assert_eq!(watcher.next_within(0).expect_err("too late").status, ETCD_ERR_DEADLINE_EXCEEDED);
+    assert_eq!(watcher.next().context(&cancelled).wait().expect_err("cancelled").kind(), ErrorKind::Canceled);
+    assert_eq!(
+        watcher.next().timeout(Duration::ZERO).wait().expect_err("too late").kind(),
+        ErrorKind::DeadlineExceeded
+    );
     assert_eq!(member.connections(), 0);
-    assert_eq!(indexes(&watcher, 1), [31]);
-    assert_eq!(watcher.next_with(Some(&cancelled)).expect_err("cancelled").status, ETCD_ERR_CANCELED);
+    assert_eq!(indexes(&mut watcher, 1), [31]);
+    assert_eq!(watcher.next().context(&cancelled).wait().expect_err("cancelled").kind(), ErrorKind::Canceled);
 }
 
 /// Sends these events to every watch, after index 30.
@@ -222,13 +209,13 @@ fn neither_header_timeout_nor_request_timeout_ends_a_watch(protocol: Protocol) {
         Asked::Watch(_) => BringsLater(30, vec![], held.clone(), vec![31]),
         _ => Answers,
     });
-    let hasty = |config: Config| config.header_timeout_ms(100).request_timeout_ms(150);
-    let watcher = watch(&protocol.client_with(&[member.endpoint()], hasty), &Watch::default());
+    let hasty = |config: Config| config.set("header_timeout", "100ms").request_timeout(ms(150));
+    let mut watcher = watch(&protocol.client_with(&[member.endpoint()], hasty), &WatchOptions::new());
     thread::scope(|scope| {
-        let (waiting, started) = (scope.spawn(|| watcher.next()), Instant::now());
+        let (waiting, started) = (scope.spawn(|| watcher.next().wait()), Instant::now());
         wait_until("both timeouts have passed", || started.elapsed() > Duration::from_millis(600));
         gate.open();
-        assert_eq!(waiting.join().expect("no panic").expect("an event").value(), "v31");
+        assert_eq!(waiting.join().expect("no panic").expect("an event").value_text(), "v31");
     });
     assert_eq!(member.watched_from(), [0], "asked once");
 }
@@ -237,11 +224,13 @@ fn neither_header_timeout_nor_request_timeout_ends_a_watch(protocol: Protocol) {
 fn a_watch_without_a_stream_waits_for_its_head_beyond_both_timeouts() {
     let gate = Gate::new();
     let server = ScriptedServer::always(one(31).wait_at(Place::Start, &gate));
-    let client = Config::over_v2(&[server.endpoint()]).header_timeout_ms(50).request_timeout_ms(100).build();
-    let watcher = watch(&client, &Watch { stream: false, ..after(30) });
-    assert_eq!(watcher.next_within(300).expect_err("nothing yet").status, ETCD_ERR_DEADLINE_EXCEEDED);
+    let client =
+        Client::new(config_over_v2(&[server.endpoint()]).set("header_timeout", "50ms").request_timeout(ms(100)))
+            .expect("a client");
+    let mut watcher = watch(&client, &after(30).stream(false));
+    assert_eq!(watcher.next().timeout(ms(300)).wait().expect_err("nothing yet").kind(), ErrorKind::DeadlineExceeded);
     gate.open();
-    assert_eq!(indexes(&watcher, 1), [31]);
+    assert_eq!(indexes(&mut watcher, 1), [31]);
 }
 
 mod slow {
@@ -260,18 +249,18 @@ mod slow {
             let pieces = events.chunks(3).map(<[String]>::concat);
             head(next - 1).unfinished_chunks(pieces).drip(300, Duration::from_micros(200))
         });
-        let client = Client::over_v2(&server.endpoint());
-        let watcher = watch(&client, &Watch::default());
+        let client = client_over_v2(&server.endpoint());
+        let mut watcher = watch(&client, &WatchOptions::new());
         let (mut seen, mut cancelled) = (Vec::new(), 0);
         while seen.len() < usize::try_from(COUNT).expect("small") {
-            let context = Context::with_timeout_ms(i64::try_from(seen.len() % 3).expect("small") + 1);
+            let context = Context::with_timeout(ms(u64::try_from(seen.len() % 3).expect("small") + 1));
             thread::scope(|scope| {
                 scope.spawn(|| context.cancel());
-                match watcher.next_with(Some(&context)) {
-                    Ok(event) => seen.push(event.index),
+                match watcher.next().context(&context).wait() {
+                    Ok(event) => seen.push(event.index()),
                     Err(failure) => {
                         assert!(
-                            [ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED].contains(&failure.status),
+                            [ErrorKind::Canceled, ErrorKind::DeadlineExceeded].contains(&failure.kind()),
                             "{failure:?}"
                         );
                         cancelled += 1;
@@ -279,9 +268,9 @@ mod slow {
                 }
             });
             if cancelled % 7 == 0
-                && let Ok(event) = watcher.next_within(1000)
+                && let Ok(event) = watcher.next().timeout(ms(1000)).wait()
             {
-                seen.push(event.index);
+                seen.push(event.index());
             }
         }
         assert!(cancelled > 10, "the test has cancelled only {cancelled} times");

@@ -4,15 +4,15 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use etcd_client::capi::keys::response::ETCD_ACTION_RESYNC;
-use etcd_client::capi::status::*;
-use etcd_test_harness::{Client, Watch};
+use etcd_client::keys::{Action, WatchOptions};
+use etcd_client::{ApiCode, ErrorKind};
+use etcd_test_clients::{client_over_v2, ms};
 use etcd_test_support::{Gate, Place, Reply, Request, ScriptedServer, wait_until};
 
 use crate::watching::*;
 
-fn impatient(index: u64) -> Watch {
-    Watch { idle_timeout_ms: 1000, ..after(index) }
+fn impatient(index: u64) -> WatchOptions {
+    after(index).idle_timeout(ms(1000))
 }
 
 /// The store's index, which a test moves.
@@ -28,8 +28,8 @@ fn a_watch_that_has_found_an_event_in_the_history_has_caught_up_with_its_next_re
         11 => stream(20, &[event(12)]),
         _ => stream(20, &[event(21)]),
     });
-    let watcher = watch(&Client::over_v2(&server.endpoint()), &after(10));
-    assert_eq!(indexes(&watcher, 2), [12, 21]);
+    let mut watcher = watch(&client_over_v2(&server.endpoint()), &after(10));
+    assert_eq!(indexes(&mut watcher, 2), [12, 21]);
     assert_eq!(wait_indexes(&server.requests()), [11, 13]);
 }
 
@@ -46,14 +46,14 @@ fn a_live_stream_is_kept_when_the_store_outruns_its_history_elsewhere() {
         }
         _ => refusal(400, 401, now()),
     });
-    let watcher = watch(&Client::over_v2(&server.endpoint()), &Watch { idle_timeout_ms: 1000, ..Watch::default() });
+    let mut watcher = watch(&client_over_v2(&server.endpoint()), &WatchOptions::new().idle_timeout(ms(1000)));
     wait_until("the member was asked some times", || {
-        let failure = watcher.next_within(50).expect_err("nothing has happened to the key");
-        assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{failure:?}");
+        let failure = watcher.next().timeout(ms(50)).wait().expect_err("nothing has happened to the key");
+        assert_eq!(failure.kind(), ErrorKind::DeadlineExceeded, "{failure:?}");
         server.requests().iter().filter(|request| is_check(request)).count() >= 4
     });
     happens.open();
-    assert_eq!(indexes(&watcher, 1), [1_000_000]);
+    assert_eq!(indexes(&mut watcher, 1), [1_000_000]);
     assert_eq!(server.requests().iter().filter(|request| is_stream(request)).count(), 1);
 }
 
@@ -70,8 +70,8 @@ fn what_a_dead_connection_does_not_bring_comes_from_the_history() {
                 None => stream(50, &[event(51)]),
             },
         });
-        let watcher = watch(&Client::over_v2(&server.endpoint()), &impatient(30));
-        assert_eq!(indexes(&watcher, events.len() + 1), [events, vec![51]].concat());
+        let mut watcher = watch(&client_over_v2(&server.endpoint()), &impatient(30));
+        assert_eq!(indexes(&mut watcher, events.len() + 1), [events, vec![51]].concat());
     }
 }
 
@@ -93,23 +93,23 @@ fn where_a_dead_connection_has_swallowed_more_than_the_history_holds_the_watch_d
             request if wait_index(request) <= 5000 => head(5000).unfinished_chunks(Vec::<String>::new()),
             _ => stream(5000, &[event(5001)]),
         });
-        let options = Watch { resync, idle_timeout_ms: 1000, ..Watch::default() };
-        let watcher = watch(&Client::over_v2(&server.endpoint()), &options);
+        let options = WatchOptions::new().resync(resync).idle_timeout(ms(1000));
+        let mut watcher = watch(&client_over_v2(&server.endpoint()), &options);
         wait_until("the history was looked into", || {
-            watcher.next_within(50).expect_err("nothing comes");
+            watcher.next().timeout(ms(50)).wait().expect_err("nothing comes");
             server.requests().iter().any(|request| is_watch(request) && !is_stream(request))
         });
         ends.open();
         let told = loop {
-            match watcher.next_within(PATIENCE_MS) {
-                Err(failure) if failure.status == ETCD_ERR_CLUSTER => {}
+            match watcher.next().timeout(PATIENCE).wait() {
+                Err(failure) if failure.kind() == ErrorKind::Cluster => {}
                 told => break told,
             }
         };
         match told {
-            Ok(state) => assert_eq!((resync, state.action_number), (true, ETCD_ACTION_RESYNC)),
+            Ok(state) => assert_eq!((resync, state.action()), (true, Action::Resync)),
             Err(failure) => {
-                assert_eq!((resync, failure.api_code), (false, ETCD_API_EVENT_INDEX_CLEARED), "{failure:?}")
+                assert_eq!((resync, failure.api_code()), (false, Some(ApiCode::EVENT_INDEX_CLEARED)), "{failure:?}")
             }
         }
     }
@@ -140,10 +140,12 @@ fn behind_a_proxy_that_holds_streams_back_a_watch_asks_without_one() {
                 let (store, now) = store_at(30);
                 let checked = Gate::new();
                 let server = buffering(now, passes_heads, checked.clone());
-                let watcher = watch(&Client::over_v2(&server.endpoint()), &impatient(after_index));
-                wait_until("the watch has begun", || watcher.next_within(10).is_err() && checked.is_open());
+                let mut watcher = watch(&client_over_v2(&server.endpoint()), &impatient(after_index));
+                wait_until("the watch has begun", || {
+                    watcher.next().timeout(ms(10)).wait().is_err() && checked.is_open()
+                });
                 store.store(33, Ordering::SeqCst);
-                assert_eq!(indexes(&watcher, 3), [31, 32, 33], "heads pass: {passes_heads}");
+                assert_eq!(indexes(&mut watcher, 3), [31, 32, 33], "heads pass: {passes_heads}");
                 let streams = server.requests().iter().filter(|request| is_stream(request)).count();
                 assert_eq!(streams, 1, "heads pass: {passes_heads}");
             });
@@ -163,14 +165,14 @@ fn a_gateway_that_does_not_wait_as_long_as_the_watch_is_asked_again_without_a_wo
         watches += 1;
         if watches == 1 { Reply::new(504).wait_at(Place::Start, &waiting) } else { one(31) }
     });
-    let watcher = watch(&Client::over_v2(&server.endpoint()), &Watch { stream: false, ..after(30) });
+    let mut watcher = watch(&client_over_v2(&server.endpoint()), &after(30).stream(false));
     wait_until("the member was asked whether it is alive", || {
-        watcher.next_within(20).expect_err("nothing has happened");
+        watcher.next().timeout(ms(20)).wait().expect_err("nothing has happened");
         // The first check only tells that the watch has begun.
         server.requests().iter().filter(|request| is_check(request)).count() > 1
     });
     ends.open();
-    assert_eq!(indexes(&watcher, 1), [31]);
+    assert_eq!(indexes(&mut watcher, 1), [31]);
 }
 
 // Proxies end what takes them too long; the Go client asks again.
@@ -184,8 +186,8 @@ fn an_answer_without_an_event_is_asked_for_again_while_the_history_is_read() {
             index if index <= 20 => one(index),
             _ => stream(20, &[event(21)]),
         });
-        let watcher = watch(&Client::over_v2(&server.endpoint()), &after(10));
-        assert_eq!(indexes(&watcher, 11), (11..=21).collect::<Vec<_>>());
+        let mut watcher = watch(&client_over_v2(&server.endpoint()), &after(10));
+        assert_eq!(indexes(&mut watcher, 11), (11..=21).collect::<Vec<_>>());
     }
 }
 
@@ -207,9 +209,9 @@ fn a_quiet_watch_is_moved_along_as_soon_as_the_store_runs_away() {
         request if is_stream(request) => stream(2000, &[event(2001)]),
         _ => stream(300, &[]),
     });
-    let watcher = watch(&Client::over_v2(&server.endpoint()), &Watch::default());
-    let look = |is_it: fn(&Request) -> bool| {
-        watcher.next_within(20).expect_err("nothing has happened to the key");
+    let mut watcher = watch(&client_over_v2(&server.endpoint()), &WatchOptions::new());
+    let mut look = |is_it: fn(&Request) -> bool| {
+        watcher.next().timeout(ms(20)).wait().expect_err("nothing has happened to the key");
         server.requests().iter().any(is_it)
     };
     wait_until("the client listens", || look(is_of_the_store));
@@ -219,7 +221,7 @@ fn a_quiet_watch_is_moved_along_as_soon_as_the_store_runs_away() {
     // The client closes that request's connection when it has found nothing there.
     server.wait_for_ended(ended + 1);
     ends.open();
-    while watcher.next_within(PATIENCE_MS).is_err() {}
+    while watcher.next().timeout(PATIENCE).wait().is_err() {}
     let streams = server.requests().into_iter().filter(|request| is_stream(request) && is_watch(request));
     assert_eq!(streams.map(|request| wait_index(&request)).collect::<Vec<_>>(), [0, 301]);
 }

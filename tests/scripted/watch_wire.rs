@@ -1,7 +1,8 @@
 //! Watches on the wire: what is asked, with which headers, over which connections, and for how long.
 
-use etcd_client::capi::status::*;
-use etcd_test_harness::{Client, Config, Watch};
+use etcd_client::Client;
+use etcd_client::keys::WatchOptions;
+use etcd_test_clients::{ValueText, client_over_v2, config_over_v2, ms, starting_at_first};
 use etcd_test_support::{Reply, Request, ScriptedServer, wait_until};
 
 use crate::watching::*;
@@ -10,17 +11,17 @@ use crate::watching::*;
 #[test]
 fn a_watch_sends_what_go_sends_and_stream_where_one_request_is_to_bring_many_events() {
     let cases = [
-        (Watch::default(), "recursive=false&stream=true&wait=true&waitIndex=0"),
-        (Watch { recursive: true, ..Watch::default() }, "recursive=true&stream=true&wait=true&waitIndex=0"),
+        (WatchOptions::new(), "recursive=false&stream=true&wait=true&waitIndex=0"),
+        (WatchOptions::new().recursive(true), "recursive=true&stream=true&wait=true&waitIndex=0"),
         (after(19), "recursive=false&stream=true&wait=true&waitIndex=20"),
-        (Watch { stream: false, ..Watch::default() }, "recursive=false&wait=true&waitIndex=0"),
-        (Watch { stream: false, recursive: true, ..after(19) }, "recursive=true&wait=true&waitIndex=20"),
+        (WatchOptions::new().stream(false), "recursive=false&wait=true&waitIndex=0"),
+        (after(19).stream(false).recursive(true), "recursive=true&wait=true&waitIndex=20"),
         (after(u64::MAX), "recursive=false&stream=true&wait=true&waitIndex=0"),
     ];
     for (options, query) in cases {
         let server = ScriptedServer::always(stream(30, &[event(31)]));
-        let client = Client::over_v2(&server.endpoint());
-        assert_eq!(next(&watch(&client, &options)).value(), "v31");
+        let client = client_over_v2(&server.endpoint());
+        assert_eq!(next(&mut watch(&client, &options)).value_text(), "v31");
         let request = &server.requests()[0];
         assert_eq!((request.method.as_str(), request.path(), request.query()), ("GET", "/v2/keys/k", query));
         assert!(request.body.is_empty() && request.header("content-length").is_none(), "{request:?}");
@@ -30,11 +31,10 @@ fn a_watch_sends_what_go_sends_and_stream_where_one_request_is_to_bring_many_eve
 #[test]
 fn a_watcher_with_an_index_makes_no_traffic_before_it_is_read() {
     let server = ScriptedServer::always(alive(30));
-    let client = Client::over_v2(&server.endpoint());
+    let client = client_over_v2(&server.endpoint());
     let watchers: Vec<_> = (0..10).map(|_| watch(&client, &after(30))).collect();
-    assert_eq!(watchers[3].stop(0), ETCD_OK);
     drop(watchers);
-    client.get("/other").expect_err("no such key");
+    client.keys().get("/other").wait().expect_err("no such key");
     assert_eq!((server.connections(), wait_indexes(&server.requests()).len()), (1, 0));
 }
 
@@ -46,10 +46,10 @@ fn credentials_keys_prefix_and_the_path_of_the_endpoint_are_used_by_watch_histor
         _ => stream(20, &[]),
     });
     let endpoint = format!("{}/sub", server.endpoint());
-    let make = Config::over_v2(&[endpoint]).credentials("root", "pass word").keys_prefix("/other/keys");
-    let client = make.build();
-    let watcher = client.watch("/a b", &Watch { idle_timeout_ms: 1000, ..after(10) }).expect("a watcher");
-    assert_eq!(indexes(&watcher, 2), [12, 13]);
+    let config = config_over_v2(&[endpoint]).credentials("root", "pass word").set("keys_prefix", "/other/keys");
+    let client = Client::new(config).expect("a client");
+    let mut watcher = client.keys().watch_with("/a b", &after(10).idle_timeout(ms(1000))).expect("a watcher");
+    assert_eq!(indexes(&mut watcher, 2), [12, 13]);
     wait_until("the member is asked", || server.requests().iter().any(|request| !is_watch(request)));
     let requests = server.requests();
     let of_history = |request: &Request| is_watch(request) && !request.query().contains("stream");
@@ -70,9 +70,9 @@ fn one_event_mode_asks_for_the_index_behind_the_last_event_over_one_connection()
         44 => head(99).chunks([event(50)]),
         _ => head(99).unfinished_chunks(Vec::<String>::new()),
     });
-    let client = Client::over_v2(&server.endpoint());
-    let watcher = watch(&client, &Watch { stream: false, ..after(19) });
-    assert_eq!(indexes(&watcher, 3), [42, 43, 50]);
+    let client = client_over_v2(&server.endpoint());
+    let mut watcher = watch(&client, &after(19).stream(false));
+    assert_eq!(indexes(&mut watcher, 3), [42, 43, 50]);
     server.wait_for_requests(4);
     assert_eq!(wait_indexes(&server.requests()), [20, 43, 44, 51]);
     assert_eq!(server.connections(), 1, "the connection is used again");
@@ -81,12 +81,12 @@ fn one_event_mode_asks_for_the_index_behind_the_last_event_over_one_connection()
 #[test]
 fn the_index_of_an_event_is_its_own_where_the_header_is_older() {
     let server = ScriptedServer::always(stream(30, &[event(31), event(35)]));
-    let client = Client::over_v2(&server.endpoint());
-    let watcher = watch(&client, &Watch::default());
-    assert_eq!((next(&watcher).index, next(&watcher).index), (31, 35));
+    let client = client_over_v2(&server.endpoint());
+    let mut watcher = watch(&client, &WatchOptions::new());
+    assert_eq!((next(&mut watcher).index(), next(&mut watcher).index()), (31, 35));
     let server = ScriptedServer::always(Reply::etcd(200, 99, &event(42)));
-    let client = Client::over_v2(&server.endpoint());
-    assert_eq!(next(&watch(&client, &Watch { stream: false, ..after(19) })).index, 99, "as in Go");
+    let client = client_over_v2(&server.endpoint());
+    assert_eq!(next(&mut watch(&client, &after(19).stream(false))).index(), 99, "as in Go");
 }
 
 #[test]
@@ -97,9 +97,9 @@ fn a_watch_follows_redirects_and_takes_its_credentials_only_to_a_configured_endp
         ScriptedServer::by(move |request| Reply::new(307).header("Location", &format!("{to}{}", request.target)));
     for is_configured in [false, true] {
         let endpoints = if is_configured { vec![first.endpoint(), target.endpoint()] } else { vec![first.endpoint()] };
-        let make = || Config::over_v2(&endpoints).credentials("u", "p");
-        let client = Client::starting_at_first(make, &first.endpoint());
-        assert_eq!(next(&watch(&client, &after(19))).value(), "v31");
+        let config = config_over_v2(&endpoints).credentials("u", "p");
+        let client = starting_at_first(&config, &first.endpoint());
+        assert_eq!(next(&mut watch(&client, &after(19))).value_text(), "v31");
         let request = target.requests().pop().expect("a request");
         assert_eq!(request.query(), "recursive=false&stream=true&wait=true&waitIndex=20");
         assert_eq!(request.header("authorization").is_some(), is_configured);

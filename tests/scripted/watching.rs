@@ -2,10 +2,12 @@
 
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::{Client, Config, Failure, Response, Watch, Watcher};
-use etcd_test_support::{Reply, Request};
+use etcd_client::keys::{Response, WatchOptions, Watcher};
+use etcd_client::{Client, Error, Pending};
+use etcd_test_clients::config_over_v2;
+use etcd_test_support::{Reply, Request, wait_until};
 
-pub(crate) const PATIENCE_MS: i64 = 20_000;
+pub(crate) const PATIENCE: Duration = Duration::from_secs(20);
 
 /// The key that a member is asked for when it has been silent.
 const ABSENT_KEY: &str = "/v2/keys/_etcd_client_is_this_member_alive";
@@ -74,38 +76,44 @@ pub(crate) fn wait_indexes(requests: &[Request]) -> Vec<u64> {
     requests.iter().filter(|request| is_watch(request)).map(wait_index).collect()
 }
 
-pub(crate) fn after(index: u64) -> Watch {
-    Watch { after_index: index, ..Watch::default() }
+pub(crate) fn after(index: u64) -> WatchOptions {
+    WatchOptions::new().after_index(index)
 }
 
-pub(crate) fn watch(client: &Client, watch: &Watch) -> Watcher {
-    client.watch("/k", watch).expect("a watcher")
+pub(crate) fn watch(client: &Client, options: &WatchOptions) -> Watcher {
+    client.keys().watch_with("/k", options).expect("a watcher")
 }
 
-pub(crate) fn next(watcher: &Watcher) -> Response {
-    watcher.next_within(PATIENCE_MS).expect("an event")
+pub(crate) fn next(watcher: &mut Watcher) -> Response {
+    watcher.next().timeout(PATIENCE).wait().expect("an event")
 }
 
-pub(crate) fn fails(watcher: &Watcher) -> Failure {
-    watcher.next_within(PATIENCE_MS).expect_err("a failure")
+pub(crate) fn fails(watcher: &mut Watcher) -> Error {
+    watcher.next().timeout(PATIENCE).wait().expect_err("a failure")
 }
 
 /// The indexes of the next events.
-pub(crate) fn indexes(watcher: &Watcher, count: usize) -> Vec<u64> {
-    (0..count).map(|_| next(watcher).node.expect("a node").modified_index).collect()
+pub(crate) fn indexes(watcher: &mut Watcher, count: usize) -> Vec<u64> {
+    (0..count).map(|_| next(watcher).node().expect("a node").modified_index()).collect()
 }
 
 /// A client that starts at the first of these.
 pub(crate) fn starting_at_first(endpoints: &[String]) -> Client {
-    Client::starting_at_first(|| Config::over_v2(endpoints), &endpoints[0])
+    etcd_test_clients::starting_at_first(&config_over_v2(endpoints), &endpoints[0])
 }
 
 /// Calls `next` again and again for so long, and gives the failures.
-pub(crate) fn failures_for(watcher: &Watcher, time: Duration, each_ms: i64) -> Vec<Failure> {
+pub(crate) fn failures_for(watcher: &mut Watcher, time: Duration, each: Duration) -> Vec<Error> {
     let until = Instant::now() + time;
     let mut failures = Vec::new();
     while Instant::now() < until {
-        failures.push(watcher.next_within(each_ms).expect_err("no event"));
+        failures.push(watcher.next().timeout(each).wait().expect_err("no event"));
     }
     failures
+}
+
+/// Waits until a call has ended, and leaves its result untaken. A poll would take it, so this reads the debug form.
+pub(crate) fn ready<T>(pending: Pending<T>) -> Pending<T> {
+    wait_until("the call has ended", || format!("{pending:?}").contains("is_ready: true"));
+    pending
 }

@@ -1,9 +1,10 @@
 //! A mirror whose watch stays silent, so that only reads can show that it is current.
 
+use etcd_client::Client;
 use etcd_client::testing::messages::response_op::Response;
 use etcd_client::testing::messages::watch_request::RequestUnion;
 use etcd_client::testing::messages::*;
-use etcd_test_harness::{Config, Context};
+use etcd_test_clients::{PATIENT, config};
 use etcd_test_support::{GrpcCall, GrpcReply, ScriptedGrpc};
 use prost::Message;
 
@@ -41,7 +42,8 @@ fn a_mirror_advances_without_its_watch_only_if_no_key_is_newer_and_none_is_missi
         }
         _ => answer(call),
     });
-    let mirror = Config::new(&[server.endpoint()]).patient().build().kv().mirror("k").expect("a mirror");
-    mirror.wait(Some(&Context::with_timeout_ms(60_000)), LATER).expect("a confirmation");
+    let client = Client::new(config(&[server.endpoint()]).request_timeout(PATIENT)).expect("a client");
+    let mirror = client.mirror("k").expect("a mirror");
+    mirror.wait_for(LATER).timeout(PATIENT).wait().expect("a confirmation");
     assert!(count(&server, "Txn") >= 3);
 }

@@ -1,11 +1,11 @@
 //! Which calls are sent again, and what their errors say about the write.
 
+use etcd_client::kv::{Compare, Kv, PutOptions, Relation, Txn};
 use etcd_client::testing::messages::request_op::Request;
 use etcd_client::testing::messages::response_op::Response;
 use etcd_client::testing::messages::{ResponseOp, TxnRequest, TxnResponse};
-use etcd_test_harness::capi::kv::arguments::*;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Failure, Kv, KvPut, Txn};
+use etcd_client::{Client, Error, ErrorKind, Outcome};
+use etcd_test_clients::client;
 use etcd_test_support::{GrpcReply, ScriptedGrpc};
 use prost::Message;
 
@@ -13,24 +13,24 @@ use super::server::{REVISION, TAKEN, answering, connect, count, header, replying
 use crate::member::Protocol::V3;
 
 /// The gRPC method, and a call that uses it.
-type Call = (&'static str, fn(Kv<'_>) -> Result<(), Failure>);
+type Call = (&'static str, fn(Kv<'_>) -> Result<(), Error>);
 
 const WRITES: &[Call] = &[
-    ("Put", |kv| kv.put("k", "v").map(drop)),
-    ("Put", |kv| kv.put_async("k", "v", &KvPut::default()).finish_kv().map(drop)),
-    ("DeleteRange", |kv| kv.delete("k").map(drop)),
-    ("Txn", |kv| kv.put_with("k", "v", &if_missing()).map(drop)),
-    ("Txn", |kv| kv.commit(&Txn::new().get("k").otherwise().txn(&Txn::new().delete("k"))).map(drop)),
-    ("Compact", |kv| kv.compact(3, false)),
+    ("Put", |kv| kv.put("k", "v").wait().map(drop)),
+    ("Put", |kv| kv.put("k", "v").start().wait().map(drop)),
+    ("DeleteRange", |kv| kv.delete("k").wait().map(drop)),
+    ("Txn", |kv| kv.put_with("k", "v", &if_missing()).wait().map(drop)),
+    ("Txn", |kv| kv.commit(&Txn::new().get("k").otherwise().nested(&Txn::new().delete("k"))).wait().map(drop)),
+    ("Compact", |kv| kv.compact(3).wait().map(drop)),
 ];
 
 const READS: &[Call] = &[
-    ("Range", |kv| kv.get("k").map(drop)),
-    ("Txn", |kv| kv.commit(&Txn::new().get("k").otherwise().txn(&Txn::new().get("k"))).map(drop)),
+    ("Range", |kv| kv.get("k").wait().map(drop)),
+    ("Txn", |kv| kv.commit(&Txn::new().get("k").otherwise().nested(&Txn::new().get("k"))).wait().map(drop)),
 ];
 
-fn if_missing() -> KvPut {
-    KvPut { prev_revision: Some(0), ..KvPut::default() }
+fn if_missing() -> PutOptions {
+    PutOptions::new().prev_revision(0)
 }
 
 /// Failures that do not show whether the request was applied.
@@ -57,7 +57,7 @@ fn a_write_that_may_have_arrived_is_not_sent_again() {
             // A failure on a used connection is the one that tempts a client to resend.
             connect(&client);
             let failure = write(client.kv()).expect_err(method);
-            assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED, "{method} and {reply:?}: {failure:?}");
+            assert_eq!(failure.outcome(), Outcome::MaybeApplied, "{method} and {reply:?}: {failure:?}");
             assert_eq!((count(&server, method), count(&next, method)), (1, 0), "{method} and {reply:?}");
         }
     }
@@ -97,7 +97,7 @@ fn a_write_that_a_member_did_not_take_goes_to_the_next_endpoint() {
             assert_eq!((count(&server, method), count(&next, method)), (1, number), "{method}");
         }
         for (_server, client) in new_and_connected(method, &refusal, &[]) {
-            assert_eq!(write(client.kv()).expect_err(method).outcome, ETCD_NOT_APPLIED);
+            assert_eq!(write(client.kv()).expect_err(method).outcome(), Outcome::NotApplied);
         }
     }
 }
@@ -105,11 +105,15 @@ fn a_write_that_a_member_did_not_take_goes_to_the_next_endpoint() {
 #[test]
 fn a_malformed_response_leaves_the_outcome_of_a_write_open() {
     for message in [&b"<html>"[..], b"", b"\x0a\x05\x18"] {
-        for (calls, outcome) in [(READS, ETCD_NOT_APPLIED), (WRITES, ETCD_MAYBE_APPLIED)] {
+        for (calls, outcome) in [(READS, Outcome::NotApplied), (WRITES, Outcome::MaybeApplied)] {
             for (method, call) in calls {
                 for (_server, client) in new_and_connected(method, &GrpcReply::message(message), &[]) {
                     let failure = call(client.kv()).expect_err(method);
-                    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_INVALID_RESPONSE, outcome), "{failure:?}");
+                    assert_eq!(
+                        (failure.kind(), failure.outcome()),
+                        (ErrorKind::InvalidResponse, outcome),
+                        "{failure:?}"
+                    );
                 }
             }
         }
@@ -122,27 +126,34 @@ fn the_parts_of_a_response_must_match_the_branch_that_ran() {
     for (succeeded, responses) in [(true, vec![]), (true, vec![put(), put()]), (false, vec![]), (false, vec![put()])] {
         let response = TxnResponse { header: header(), succeeded, responses };
         let server = replying("Txn", GrpcReply::message(&response.encode_to_vec()));
-        let failure = Client::of(&server.endpoint()).kv().put_with("k", "v", &if_missing()).expect_err("a mismatch");
-        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_INVALID_RESPONSE, ETCD_MAYBE_APPLIED), "{response:?}");
+        let failure = client(&server.endpoint()).kv().put_with("k", "v", &if_missing()).wait().expect_err("a mismatch");
+        assert_eq!(
+            (failure.kind(), failure.outcome()),
+            (ErrorKind::InvalidResponse, Outcome::MaybeApplied),
+            "{response:?}"
+        );
     }
 }
 
 #[test]
 fn a_failed_compare_and_swap_brings_the_current_state_with_one_request() {
     let server = answering();
-    let failure = Client::of(&server.endpoint()).kv().put_with(TAKEN, "v", &if_missing()).expect_err("it exists");
-    assert_eq!((failure.status, failure.outcome, failure.api_code), (ETCD_ERR_CONDITION, ETCD_NOT_APPLIED, 0));
-    assert_eq!(failure.api_index, REVISION.cast_unsigned());
-    assert_eq!(failure.kv.expect("the state").value, b"current");
+    let failure = client(&server.endpoint()).kv().put_with(TAKEN, "v", &if_missing()).wait().expect_err("it exists");
+    assert_eq!(
+        (failure.kind(), failure.outcome(), failure.api_code()),
+        (ErrorKind::Condition, Outcome::NotApplied, None)
+    );
+    assert_eq!(failure.api_index(), Some(REVISION.cast_unsigned()));
+    assert_eq!(failure.kv().expect("the state").value(), b"current");
     assert_eq!((count(&server, "Txn"), count(&server, "Range")), (1, 0));
 }
 
 #[test]
 fn a_transaction_of_only_comparisons_asks_for_a_linearizable_read() {
     let server = answering();
-    let response =
-        Client::of(&server.endpoint()).kv().commit(&Txn::new().if_value("k", ETCD_EQUAL, "v")).expect("a commit");
-    assert!(response.succeeded && response.parts.is_empty(), "{response:?}");
+    let txn = Txn::new().when(Compare::value("k", Relation::Equal, "v"));
+    let response = client(&server.endpoint()).kv().commit(&txn).wait().expect("a commit");
+    assert!(response.succeeded && response.responses.is_empty(), "{response:?}");
     let added = requests::<TxnRequest>(&server, "Txn").remove(0).success.pop().and_then(|operation| operation.request);
     assert!(matches!(added, Some(Request::RequestRange(read)) if read.key == "k" && !read.serializable));
 }

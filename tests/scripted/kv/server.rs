@@ -1,9 +1,9 @@
 //! A server for the KV service. A comparison holds unless its key is `TAKEN`.
 
+use etcd_client::Client;
 use etcd_client::testing::messages::request_op::Request;
 use etcd_client::testing::messages::response_op::Response;
 use etcd_client::testing::messages::*;
-use etcd_test_harness::{Client, KvGet};
 use etcd_test_support::{GrpcCall, GrpcReply, ScriptedGrpc};
 use prost::Message;
 
@@ -14,8 +14,8 @@ const CONNECTING: &str = "connecting";
 
 /// Opens the connections of blocking and of asynchronous calls, so that the next call can send its request at once.
 pub(super) fn connect(client: &Client) {
-    client.kv().get(CONNECTING).expect("a read");
-    client.kv().get_async(CONNECTING, &KvGet::default()).finish_kv().expect("a read");
+    client.kv().get(CONNECTING).wait().expect("a read");
+    client.kv().get(CONNECTING).start().wait().expect("a read");
 }
 
 pub(super) fn header() -> Option<ResponseHeader> {

@@ -1,20 +1,14 @@
 //! The watchers of both APIs answer their readers alike.
 
 use etcd_client::testing::messages::WatchResponse;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Context, Failure, Future};
+use etcd_client::{Context, Error, ErrorKind};
 
 use super::watchers::{cancelled, created, in_tree, puts, serving, unchecked, watch, watch_tree};
 use crate::member::Protocol::V3;
-use crate::watching::{PATIENCE_MS, next};
+use crate::watching::{PATIENCE, ready};
 
-fn ready(future: Future) -> Future {
-    assert_eq!(future.wait(PATIENCE_MS), ETCD_OK);
-    future
-}
-
-fn status<T>(result: Result<T, Failure>) -> i32 {
-    result.err().map_or(ETCD_OK, |failure| failure.status)
+fn status<T>(result: Result<T, Error>) -> Result<(), ErrorKind> {
+    result.map(drop).map_err(|failure| failure.kind())
 }
 
 fn ended_context() -> Context {
@@ -29,72 +23,65 @@ fn refused() -> WatchResponse {
 }
 
 #[test]
-fn the_keys_api_tells_an_ended_context_before_a_second_reader_or_a_stop() {
+fn the_keys_api_tells_an_ended_context_before_a_second_reader_or_a_drop() {
     let server = serving(vec![vec![created(10)]]);
-    let (watcher, context) = (watch_tree(&server), ended_context());
-    let _waiting = watcher.next_async();
-    assert_eq!(status(watcher.next_with(Some(&context))), ETCD_ERR_CANCELED);
-    assert_eq!(watcher.stop(PATIENCE_MS), ETCD_OK);
-    assert_eq!(status(watcher.next_with(Some(&context))), ETCD_ERR_CANCELED);
+    let (mut watcher, context) = (watch_tree(&server), ended_context());
+    let _waiting = watcher.next().start();
+    assert_eq!(status(watcher.next().context(&context).wait()), Err(ErrorKind::Canceled));
+    let late = watcher.next().context(&context);
+    drop(watcher);
+    assert_eq!(status(late.wait()), Err(ErrorKind::Canceled));
 }
 
 #[test]
-fn the_native_api_tells_an_ended_context_before_a_second_reader_or_a_stop() {
+fn the_native_api_tells_an_ended_context_before_a_second_reader_or_a_drop() {
     let server = serving(vec![vec![created(10)]]);
-    let (watcher, context) = (watch(&server, unchecked()), ended_context());
-    let _waiting = watcher.next_async(None);
-    assert_eq!(status(watcher.next_with(Some(&context))), ETCD_ERR_CANCELED);
-    assert_eq!(watcher.stop(PATIENCE_MS), ETCD_OK);
-    assert_eq!(status(watcher.next_with(Some(&context))), ETCD_ERR_CANCELED);
+    let (mut watcher, context) = (watch(&server, &unchecked()), ended_context());
+    let _waiting = watcher.next().start();
+    assert_eq!(status(watcher.next().context(&context).wait()), Err(ErrorKind::Canceled));
+    let late = watcher.next().context(&context);
+    drop(watcher);
+    assert_eq!(status(late.wait()), Err(ErrorKind::Canceled));
 }
 
 #[test]
 fn in_the_keys_api_an_untaken_future_keeps_its_event() {
     let server = serving(vec![vec![created(10), in_tree(puts(&[11])), in_tree(puts(&[12]))]]);
-    let watcher = watch_tree(&server);
-    let futures = [(); 2].map(|()| ready(watcher.next_async()));
-    assert_eq!(futures.map(|future| future.take().expect("an event").index), [11, 12]);
-}
-
-#[test]
-fn a_blocking_call_gets_the_event_of_an_untaken_future() {
-    let server = serving(vec![vec![created(10), in_tree(puts(&[11]))]]);
-    let watcher = watch_tree(&server);
-    let future = ready(watcher.next_async());
-    assert_eq!(next(&watcher).index, 11);
-    assert_eq!(status(future.take()), ETCD_ERR_ALREADY_TAKEN);
+    let mut watcher = watch_tree(&server);
+    let futures = [(); 2].map(|()| ready(watcher.next().start()));
+    assert_eq!(futures.map(|future| future.wait().expect("an event").index()), [11, 12]);
 }
 
 #[test]
 fn in_the_native_api_an_untaken_future_keeps_its_batch() {
     let server = serving(vec![vec![created(10), puts(&[11]), puts(&[12])]]);
-    let watcher = watch(&server, unchecked());
-    let futures = [(); 2].map(|()| ready(watcher.next_async(None)));
-    assert_eq!(futures.map(|future| future.finish_events().expect("a batch").events[0].kv.mod_revision), [11, 12]);
+    let mut watcher = watch(&server, &unchecked());
+    let futures = [(); 2].map(|()| ready(watcher.next().start()));
+    assert_eq!(futures.map(|future| future.wait().expect("a batch").events[0].kv.mod_revision()), [11, 12]);
 }
 
 #[test]
 fn in_the_keys_api_an_untaken_future_keeps_its_error() {
     let server = serving(vec![vec![refused()], vec![created(10), in_tree(puts(&[11]))]]);
-    let watcher = watch_tree(&server);
-    let futures = [(); 2].map(|()| ready(watcher.next_async()));
-    assert_eq!(futures.map(|future| status(future.take())), [ETCD_ERR_API, ETCD_OK]);
+    let mut watcher = watch_tree(&server);
+    let futures = [(); 2].map(|()| ready(watcher.next().start()));
+    assert_eq!(futures.map(|future| status(future.wait())), [Err(ErrorKind::Api), Ok(())]);
 }
 
 #[test]
 fn in_the_keys_api_a_ready_future_keeps_its_error_when_the_watch_ends() {
     let server = serving(vec![vec![refused()]]);
     let client = V3.client(&[server.endpoint()]);
-    let watcher = client.watch_key("/k");
-    let future = ready(watcher.next_async());
-    client.close(PATIENCE_MS).expect("closed");
-    assert_eq!(status(future.take()), ETCD_ERR_API);
+    let mut watcher = client.keys().watch("/k").expect("a watcher");
+    let future = ready(watcher.next().start());
+    client.close(PATIENCE).expect("closed");
+    assert_eq!(status(future.wait()), Err(ErrorKind::Api));
 }
 
 #[test]
 fn in_the_native_api_an_untaken_future_keeps_its_error() {
     let server = serving(vec![vec![refused()], vec![created(10), puts(&[11])]]);
-    let watcher = watch(&server, unchecked());
-    let futures = [(); 2].map(|()| ready(watcher.next_async(None)));
-    assert_eq!(futures.map(|future| status(future.finish_events())), [ETCD_ERR_API, ETCD_OK]);
+    let mut watcher = watch(&server, &unchecked());
+    let futures = [(); 2].map(|()| ready(watcher.next().start()));
+    assert_eq!(futures.map(|future| status(future.wait())), [Err(ErrorKind::Api), Ok(())]);
 }

@@ -1,13 +1,16 @@
 //! Watchers at servers that split, repeat, lag and refuse.
 
-use std::sync::mpsc;
+use std::pin::pin;
+use std::task::{self, Waker};
+use std::thread;
 use std::time::{Duration, Instant};
 
+use etcd_client::keys;
+use etcd_client::kv::{Batch, WatchOptions, Watcher};
 use etcd_client::testing::messages::watch_request::RequestUnion;
 use etcd_client::testing::messages::*;
-use etcd_test_harness::capi::refusal_codes::*;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, KvWatch, KvWatcher, Watch, Watcher};
+use etcd_client::{ApiCode, Client, Context, Error, ErrorKind};
+use etcd_test_clients::{PATIENT, client, config, metric, ms};
 use etcd_test_support::{GrpcReply, ScriptedGrpc, wait_until};
 use prost::Message;
 
@@ -16,8 +19,8 @@ use crate::member::Protocol::V3;
 use crate::watching::{after, fails, next};
 
 /// Without checks of the member, which a stalled machine could fail.
-pub(super) fn unchecked() -> KvWatch<'static> {
-    KvWatch { idle_timeout_ms: Some(0), ..KvWatch::default() }
+pub(super) fn unchecked() -> WatchOptions {
+    WatchOptions::new().idle_timeout(Duration::ZERO)
 }
 
 fn at(revision: i64) -> WatchResponse {
@@ -68,8 +71,9 @@ pub(super) fn serving(mut script: Vec<Vec<WatchResponse>>) -> ScriptedGrpc {
     })
 }
 
-pub(super) fn watch(server: &ScriptedGrpc, options: KvWatch<'_>) -> KvWatcher {
-    Config::new(&[server.endpoint()]).patient().build().kv().watch("k", &options).expect("a watcher")
+pub(super) fn watch(server: &ScriptedGrpc, options: &WatchOptions) -> Watcher {
+    let client = Client::new(config(&[server.endpoint()]).request_timeout(PATIENT)).expect("a client");
+    client.kv().watch_with("k", options).expect("a watcher")
 }
 
 fn stream_requests(server: &ScriptedGrpc) -> impl Iterator<Item = RequestUnion> {
@@ -90,8 +94,20 @@ fn wait_for_cancel(server: &ScriptedGrpc) {
     wait_until("the watch is cancelled", || stream_requests(server).any(|request| request == cancel));
 }
 
-fn revisions(watcher: &KvWatcher) -> Vec<i64> {
-    watcher.batch().events.iter().map(|event| event.kv.mod_revision).collect()
+/// The next result within a minute that is not an outage.
+fn past_outages(watcher: &mut Watcher) -> Result<Batch, Error> {
+    let context = Context::with_timeout(PATIENT);
+    loop {
+        match watcher.next().context(&context).wait() {
+            Err(failure) if failure.kind() == ErrorKind::Cluster => {}
+            result => return result,
+        }
+    }
+}
+
+fn revisions(watcher: &mut Watcher) -> Vec<i64> {
+    let batch = past_outages(watcher).expect("a batch");
+    batch.events.iter().map(|event| event.kv.mod_revision()).collect()
 }
 
 #[test]
@@ -100,15 +116,16 @@ fn fragments_are_joined_and_an_unfinished_revision_is_asked_for_again() {
         vec![created(10), fragment(&[11, 12]), fragment(&[12]), fragment(&[12, 13]), at(20), cancelled()],
         vec![created(20), fragment(&[13]), puts(&[13, 14])],
     ]);
-    let watcher = watch(&server, unchecked());
-    assert_eq!([(); 3].map(|()| revisions(&watcher)), [vec![11], vec![12, 12, 12], vec![13, 13, 14]]);
+    let mut watcher = watch(&server, &unchecked());
+    assert_eq!([(); 3].map(|()| revisions(&mut watcher)), [vec![11], vec![12, 12, 12], vec![13, 13, 14]]);
     assert_eq!(start_revisions(&server), [0, 13]);
 }
 
 /// A watcher of the keys API, at a client whose namespace must not apply to it.
-pub(super) fn watch_tree(server: &ScriptedGrpc) -> Watcher {
-    let client = V3.client_with(&[server.endpoint()], |config| config.namespace("other").max_response_bytes(1000));
-    client.watch("/", &Watch { recursive: true, idle_timeout_ms: 0, ..after(10) }).expect("a watcher")
+pub(super) fn watch_tree(server: &ScriptedGrpc) -> keys::Watcher {
+    let client =
+        V3.client_with(&[server.endpoint()], |config| config.namespace("other").set("max_response_bytes", "1000"));
+    client.keys().watch_with("/", &after(10).recursive(true).idle_timeout(Duration::ZERO)).expect("a watcher")
 }
 
 pub(super) fn in_tree(mut response: WatchResponse) -> WatchResponse {
@@ -125,11 +142,11 @@ fn the_keys_api_also_gets_each_revision_whole_and_once() {
         vec![created(20), puts(&[12]), fragment(&[13]), puts(&[13, 14])],
     ];
     let server = serving(script.map(|responses| responses.into_iter().map(in_tree).collect()).into());
-    let watcher = watch_tree(&server);
-    let events = [(); 7].map(|()| next(&watcher));
-    assert_eq!(events.each_ref().map(|event| event.index), [11, 12, 12, 12, 13, 13, 14]);
-    assert_eq!(events.each_ref().map(|event| event.more_follow), [false, true, true, false, true, false, false]);
-    assert!(events.iter().all(|event| event.cluster_id == "1"));
+    let mut watcher = watch_tree(&server);
+    let events = [(); 7].map(|()| next(&mut watcher));
+    assert_eq!(events.each_ref().map(|event| event.index()), [11, 12, 12, 12, 13, 13, 14]);
+    assert_eq!(events.each_ref().map(|event| event.more_follow()), [false, true, true, false, true, false, false]);
+    assert!(events.iter().all(|event| event.cluster_id() == Some("1")));
     assert_eq!(start_revisions(&server), [11, 13]);
 }
 
@@ -138,9 +155,9 @@ fn the_keys_api_fails_at_a_response_of_too_many_bytes_or_events() {
     let long = WatchResponse { events: vec![large(11).events.remove(0); 9], ..at(11) };
     for oversized in [long, puts(&vec![11; 42_000])] {
         let server = serving(vec![vec![created(10), in_tree(oversized), in_tree(puts(&[12]))]]);
-        let failure = fails(&watch_tree(&server));
-        assert_eq!(failure.status, ETCD_ERR_TOO_LARGE);
-        assert!(failure.message.contains(&(8 << 20).to_string()), "{failure:?}");
+        let failure = fails(&mut watch_tree(&server));
+        assert_eq!(failure.kind(), ErrorKind::TooLarge);
+        assert!(failure.to_string().contains(&(8 << 20).to_string()), "{failure:?}");
     }
 }
 
@@ -150,8 +167,8 @@ fn a_member_that_lags_or_repeats_itself_brings_nothing_twice() {
         vec![created(20), cancelled()],
         vec![created(5), puts(&[6]), at(7), puts(&[20, 21]), puts(&[21]), puts(&[21, 22])],
     ]);
-    let watcher = watch(&server, unchecked());
-    assert_eq!([(); 2].map(|()| revisions(&watcher)), [[21], [22]]);
+    let mut watcher = watch(&server, &unchecked());
+    assert_eq!([(); 2].map(|()| revisions(&mut watcher)), [[21], [22]]);
     assert_eq!(start_revisions(&server), [0, 21]);
     assert!(!requests::<RangeRequest>(&server, "Range")[0].serializable);
 }
@@ -159,11 +176,13 @@ fn a_member_that_lags_or_repeats_itself_brings_nothing_twice() {
 #[test]
 fn progress_counts_only_after_the_batches_before_it_and_moves_the_resume_point() {
     let server = serving(vec![vec![created(20), puts(&[11]), at(25), cancelled()], vec![created(25)]]);
-    let watcher = watch(&server, unchecked().after(10));
-    assert_eq!((watcher.revision(), server.connections()), (10, 0));
-    watcher.ready().expect("a watch");
+    let mut watcher = watch(&server, &unchecked().after_revision(10));
+    assert_eq!((watcher.revision(), server.connections()), (Some(10), 0));
+    watcher.ready().wait().expect("a watch");
     wait_until("the watch resumes", || start_revisions(&server) == [11, 26]);
-    assert_eq!((watcher.revision(), watcher.batch().revision, watcher.revision()), (10, 11, 25));
+    assert_eq!(watcher.revision(), Some(10));
+    assert_eq!(past_outages(&mut watcher).expect("a batch").revision, 11);
+    assert_eq!(watcher.revision(), Some(25));
     assert!(!watches(&server)[0].fragment, "etcd is slow at splitting many small events");
 }
 
@@ -173,15 +192,17 @@ fn another_cluster_is_a_lost_history_whatever_its_revision() {
     other.header.as_mut().expect("a header").cluster_id = 2;
     let script = vec![vec![created(10), cancelled()], vec![other, puts(&[11])]];
     let [first, second] = [script.clone(), script].map(serving);
-    assert_eq!(watch(&first, unchecked()).result().expect_err("an error").api_code, ETCD_API_FUTURE_REVISION);
-    assert!(watch(&second, unchecked().after(10).with_state()).batch().is_state);
+    let failure = past_outages(&mut watch(&first, &unchecked())).expect_err("an error");
+    assert_eq!(failure.api_code(), Some(ApiCode::FUTURE_REVISION));
+    let mut with_state = watch(&second, &unchecked().after_revision(10).state(true));
+    assert!(past_outages(&mut with_state).expect("a batch").is_state);
 }
 
 #[test]
 fn a_state_is_checked_against_the_history_if_its_watch_fails_to_begin() {
     let server = serving(vec![vec![WatchResponse { created: true, ..cancelled() }], vec![created(REVISION)]]);
-    let watcher = watch(&server, unchecked().with_state());
-    wait_until("the watch is accepted", || watcher.ready().is_ok());
+    let watcher = watch(&server, &unchecked().state(true));
+    wait_until("the watch is accepted", || watcher.ready().wait().is_ok());
     assert!(requests::<RangeRequest>(&server, "Range").iter().any(|read| read.revision == REVISION));
 }
 
@@ -202,15 +223,15 @@ fn an_observer_of_a_lock_reads_again_after_a_reconnect() {
         let reply = head.data(&WatchResponse { watch_id: create.watch_id, ..created(REVISION) }.encode_to_vec());
         if watches < 3 && create.progress_notify { reply.close() } else { reply }
     });
-    let found = Client::of(&server.endpoint()).lock_observe(Some(&Context::with_timeout_ms(30_000)), "n", 2);
+    let found = client(&server.endpoint()).observe_lock("n", 2).timeout(ms(30_000)).wait();
     assert!(found.expect("the vacancy").kvs.is_empty());
 }
 
 #[test]
 fn a_compacted_watch_is_cancelled_at_the_server() {
     let server = serving(vec![vec![created(20), WatchResponse { compact_revision: 15, ..cancelled() }]]);
-    let watcher = watch(&server, unchecked().after(10));
-    assert_eq!(watcher.result().expect_err("an error").api_index, 14);
+    let mut watcher = watch(&server, &unchecked().after_revision(10));
+    assert_eq!(past_outages(&mut watcher).expect_err("an error").api_index(), Some(14));
     wait_for_cancel(&server);
 }
 
@@ -222,11 +243,15 @@ fn a_watcher_that_nobody_reads_leaves_the_stream_and_resumes_after_what_it_kept(
     overflowing.events[0].kv.as_mut().expect("a key").value = vec![0; 3 << 20].into();
     let first = [created(10)].into_iter().chain((11..=17).map(large)).chain([overflowing]).collect();
     let server = serving(vec![first, vec![created(20), puts(&all)]]);
-    let watcher = watch(&server, unchecked());
-    watcher.ready().expect("a watch");
+    let mut watcher = watch(&server, &unchecked());
+    watcher.ready().wait().expect("a watch");
     wait_for_cancel(&server);
     assert_eq!(start_revisions(&server), [0]);
-    assert!(watcher.events(10).iter().map(|event| event.kv.mod_revision).eq(all));
+    let mut received = Vec::new();
+    while received.len() < all.len() {
+        received.extend(revisions(&mut watcher));
+    }
+    assert_eq!(received, all);
     assert!(watches(&server)[1].fragment, "a history of large values comes in pieces");
 }
 
@@ -237,10 +262,10 @@ fn a_response_that_stays_too_large_is_an_error_or_a_state_and_never_a_gap() {
         let mut script = vec![vec![created(10), oversized.clone(), puts(&[12])]; 4];
         script.push(vec![created(10)]);
         let server = serving(script);
-        let client = Config::new(&[server.endpoint()]).max_response_bytes(1000).build();
-        let watcher = client.kv().watch("k", &KvWatch { state, ..unchecked() }.after(10)).expect("a watcher");
-        let result = watcher.result().map(|batch| batch.is_state).map_err(|failure| failure.status);
-        assert_eq!(result, if state { Ok(true) } else { Err(ETCD_ERR_TOO_LARGE) });
+        let client = Client::new(config(&[server.endpoint()]).set("max_response_bytes", "1000")).expect("a client");
+        let mut watcher = client.kv().watch_with("k", &unchecked().state(state).after_revision(10)).expect("a watcher");
+        let result = past_outages(&mut watcher).map(|batch| batch.is_state).map_err(|failure| failure.kind());
+        assert_eq!(result, if state { Ok(true) } else { Err(ErrorKind::TooLarge) });
         assert!(watches(&server).iter().take(4).map(|create| create.fragment).eq([false, true, true, true]));
     }
 }
@@ -251,13 +276,13 @@ fn a_refused_watcher_pauses_and_continues() {
     let mut script = vec![vec![WatchResponse { created: true, cancel_reason, ..cancelled() }]; 3];
     script.push(vec![created(10), puts(&[11])]);
     let server = serving(script);
-    let (watcher, started) = (watch(&server, unchecked()), Instant::now());
-    for failure in [watcher.ready().err(), watcher.result().err(), watcher.ready().err()] {
+    let (mut watcher, started) = (watch(&server, &unchecked()), Instant::now());
+    for failure in [watcher.ready().wait().err(), past_outages(&mut watcher).err(), watcher.ready().wait().err()] {
         let failure = failure.expect("a refusal");
-        assert_eq!((failure.status, failure.api_code), (ETCD_ERR_API, ETCD_API_PERMISSION_DENIED));
-        assert_eq!(failure.api_message.as_deref(), Some("etcdserver: permission denied"));
+        assert_eq!((failure.kind(), failure.api_code()), (ErrorKind::Api, Some(ApiCode::PERMISSION_DENIED)));
+        assert_eq!(failure.api_message(), Some("etcdserver: permission denied"));
     }
-    assert_eq!(revisions(&watcher), [11]);
+    assert_eq!(revisions(&mut watcher), [11]);
     assert!(started.elapsed() >= Duration::from_millis(150));
 }
 
@@ -284,9 +309,9 @@ fn a_server_that_is_slow_to_answer_the_first_probe_is_not_taken_for_kine() {
             _ => GrpcReply::silence(),
         }
     });
-    let client = Config::new(&[server.endpoint()]).patient().build();
-    assert_eq!(revisions(&client.kv().watch("k", &unchecked()).expect("a watcher")), [REVISION + 1]);
-    assert_eq!(client.metric("watch_reconnects_total"), 0.0);
+    let client = Client::new(config(&[server.endpoint()]).request_timeout(PATIENT)).expect("a client");
+    assert_eq!(revisions(&mut client.kv().watch_with("k", &unchecked()).expect("a watcher")), [REVISION + 1]);
+    assert_eq!(metric(&client, "watch_reconnects_total"), 0.0);
 }
 
 #[test]
@@ -295,43 +320,45 @@ fn malformed_events_are_not_delivered() {
     unknown_type.events[0].r#type = 2;
     for malformed in [puts(&[12, 11]), puts(&[0]), unknown_type] {
         let server = serving(vec![vec![created(10), malformed], vec![created(10), puts(&[15])]]);
-        assert_eq!(revisions(&watch(&server, unchecked())), [15]);
+        assert_eq!(revisions(&mut watch(&server, &unchecked())), [15]);
     }
 }
 
 #[test]
 fn without_a_context_only_ready_has_a_timeout() {
     let server = serving(vec![vec![]]);
-    let client = Config::new(&[server.endpoint()]).request_timeout_ms(20).build();
-    let watcher = client.kv().watch("k", &unchecked()).expect("a watcher");
-    let future = watcher.next_async(None);
-    assert_eq!(watcher.ready().expect_err("no answer").status, ETCD_ERR_DEADLINE_EXCEEDED);
-    assert_eq!(future.wait(100), ETCD_ERR_NOT_READY);
+    let client = Client::new(config(&[server.endpoint()]).request_timeout(ms(20))).expect("a client");
+    let mut watcher = client.kv().watch_with("k", &unchecked()).expect("a watcher");
+    let future = watcher.next().start();
+    assert_eq!(watcher.ready().wait().expect_err("no answer").kind(), ErrorKind::DeadlineExceeded);
+    // Nothing but time can show that it goes on waiting.
+    thread::sleep(ms(100));
+    assert!(pin!(future).poll(&mut task::Context::from_waker(Waker::noop())).is_pending());
 }
 
 #[test]
 fn a_waiting_call_excludes_others_and_ends_with_the_watcher_or_its_client() {
     let server = serving(vec![vec![created(10)]]);
-    let (client, context) = (Client::of(&server.endpoint()), Context::new());
+    let (client, context) = (client(&server.endpoint()), Context::new());
     // With a revision, only a reader begins the watch.
-    let options = KvWatch { after_revision: Some(10), ..unchecked() };
-    let [stopped, freed, closed, started] = [(); 4].map(|()| client.kv().watch("k", &options).expect("a watcher"));
-    std::thread::scope(|scope| {
-        let waiting = scope.spawn(|| stopped.next_with(Some(&context)));
-        wait_until("the call waits", || !watches(&server).is_empty());
-        assert_eq!(stopped.next_with(None).expect_err("a second call").status, ETCD_ERR_BUSY);
-        assert_eq!(stopped.stop(0), ETCD_OK);
-        assert_eq!(waiting.join().expect("no panic").expect_err("stopped").status, ETCD_ERR_CLOSED);
-    });
-    let future = freed.next_async(Some(&context));
-    assert_eq!(freed.next_with(None).expect_err("a second call").status, ETCD_ERR_BUSY);
-    drop(freed);
-    assert_eq!(future.finish_events().expect_err("freed").status, ETCD_ERR_CLOSED);
-    assert_eq!(stopped.next_with(Some(&context)).expect_err("stopped").status, ETCD_ERR_CLOSED);
+    let options = unchecked().after_revision(10);
+    let [mut blocking, mut started, mut closed] =
+        [(); 3].map(|()| client.kv().watch_with("k", &options).expect("a watcher"));
+    let first = blocking.next().context(&context);
+    let late = blocking.next().context(&context);
+    let waiting = thread::spawn(|| first.wait());
+    wait_until("the call waits", || !watches(&server).is_empty());
+    assert_eq!(blocking.next().wait().expect_err("a second call").kind(), ErrorKind::Busy);
+    drop(blocking);
+    assert_eq!(waiting.join().expect("no panic").expect_err("dropped").kind(), ErrorKind::Closed);
 
-    let (future, (sender, received)) = (closed.next_async(None), mpsc::channel());
-    started.start(None, move |result| sender.send(result).expect("a receiver")).0.expect("a start");
-    client.close(0).expect("a close");
-    let results = received.iter().chain([future.finish_events()]);
-    assert_eq!(results.map(|result| result.expect_err("closed").status).collect::<Vec<_>>(), [ETCD_ERR_CLOSED; 2]);
+    let future = started.next().context(&context).start();
+    assert_eq!(started.next().wait().expect_err("a second call").kind(), ErrorKind::Busy);
+    drop(started);
+    assert_eq!(future.wait().expect_err("dropped").kind(), ErrorKind::Closed);
+    assert_eq!(late.wait().expect_err("dropped").kind(), ErrorKind::Closed);
+
+    let future = closed.next().start();
+    client.close(Duration::ZERO).expect("a close");
+    assert_eq!(future.wait().expect_err("closed").kind(), ErrorKind::Closed);
 }

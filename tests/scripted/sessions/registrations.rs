@@ -1,11 +1,11 @@
 //! A registration whose requests fail. The server's watches are silent.
 
-use std::thread;
+use std::time::Duration;
 
 use etcd_client::testing::messages::response_op::Response;
 use etcd_client::testing::messages::*;
-use etcd_test_harness::Context;
-use etcd_test_harness::capi::status::*;
+use etcd_client::{Context, ErrorKind};
+use etcd_test_clients::ms;
 use etcd_test_support::{GrpcReply, ScriptedGrpc, wait_until};
 use prost::Message;
 
@@ -39,12 +39,12 @@ fn losing_a_response(value: &'static str) -> ScriptedGrpc {
 
 #[test]
 fn after_a_lost_response_a_registration_tells_its_own_write_from_another() {
-    for (found, result) in [("new", Ok(())), ("foreign", Err(ETCD_ERR_CONDITION))] {
+    for (found, result) in [("new", Ok(())), ("foreign", Err(ErrorKind::Condition))] {
         let server = losing_a_response(found);
-        let registration = client_of(&[&server]).register("k", "old", HOUR_MS).expect("a registration");
-        registration.wait(None).expect("the key");
-        assert_eq!(registration.set_value("new"), ETCD_OK);
-        assert_eq!(registration.wait(None).map_err(|failure| failure.status), result);
+        let registration = client_of(&[&server]).register("k", "old", HOUR).expect("a registration");
+        registration.confirm().wait().expect("the key");
+        registration.set_value("new").expect("a new value");
+        assert_eq!(registration.confirm().wait().map_err(|failure| failure.kind()), result);
     }
 }
 
@@ -53,15 +53,13 @@ fn failures_of_endpoints_do_not_end_a_wait_but_closing_does() {
     let server = serving(GRANT, |_| GrpcReply::refusal(14, "etcdserver: no leader"));
     for closes_client in [false, true] {
         let (client, unlimited) = (client_of(&[&server]), Context::new());
-        let registration = client.register("k", "v", 0).expect("a registration");
-        thread::scope(|scope| {
-            let waiting = scope.spawn(|| registration.wait(Some(&unlimited)));
-            wait_until("the error names the cause", || {
-                let failure = registration.wait(Some(&Context::with_timeout_ms(50))).expect_err("no key");
-                failure.status == ETCD_ERR_DEADLINE_EXCEEDED && failure.message.contains("no leader")
-            });
-            if closes_client { client.close(0) } else { registration.close(None) }.expect("closed");
-            assert_eq!(waiting.join().expect("no panic").expect_err("no key").status, ETCD_ERR_CLOSED);
+        let registration = client.register("k", "v", Duration::ZERO).expect("a registration");
+        let waiting = registration.confirm().context(&unlimited).start();
+        wait_until("the error names the cause", || {
+            let failure = registration.confirm().timeout(ms(50)).wait().expect_err("no key");
+            failure.kind() == ErrorKind::DeadlineExceeded && failure.to_string().contains("no leader")
         });
+        if closes_client { client.close(Duration::ZERO) } else { registration.close().wait() }.expect("closed");
+        assert_eq!(waiting.wait().expect_err("no key").kind(), ErrorKind::Closed);
     }
 }

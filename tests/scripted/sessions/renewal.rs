@@ -8,6 +8,6 @@ use super::server::*;
 fn the_only_endpoint_gets_a_new_stream_after_an_answer_that_cannot_be_decoded() {
     holds_unless_stalled("the session is renewed", HARMFUL_STALL, || {
         let server = failing_once(RENEW, GrpcReply::head().data(b"<html>"));
-        client_of(&[&server]).session(None, SHORT_TTL_MS).is_ok_and(|session| is_renewed(&session))
+        client_of(&[&server]).session(SHORT_TTL).wait().is_ok_and(|session| is_renewed(&session))
     });
 }

@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
+use etcd_client::Client;
+use etcd_client::coordination::Session;
 use etcd_client::testing::messages::*;
-use etcd_test_harness::capi::status::ETCD_OK;
-use etcd_test_harness::{Client, Config, Session};
+use etcd_test_clients::{PATIENT, config, starting_at_first};
 use etcd_test_support::{GrpcCall, GrpcReply, ScriptedGrpc, wait_until};
 use prost::Message;
 
@@ -13,9 +14,9 @@ pub(super) const RENEW: &str = "LeaseKeepAlive";
 pub(super) const REVOKE: &str = "LeaseRevoke";
 /// The client has ended its side of a stream.
 const END: &str = "End";
-pub(super) const HOUR_MS: i64 = 3_600_000;
+pub(super) const HOUR: Duration = Duration::from_hours(1);
 /// For a session whose time matters, and the stall of the machine that can spoil such a test.
-pub(super) const SHORT_TTL_MS: i64 = 1000;
+pub(super) const SHORT_TTL: Duration = Duration::from_secs(1);
 pub(super) const HARMFUL_STALL: Duration = Duration::from_millis(200);
 
 pub(super) fn method(call: &GrpcCall) -> &str {
@@ -43,7 +44,7 @@ pub(super) fn renewal(call: &GrpcCall, id: i64, ttl: i64) -> GrpcReply {
 pub(super) fn answer(call: &GrpcCall) -> GrpcReply {
     let header = Some(ResponseHeader { revision: 30, ..ResponseHeader::default() });
     match method(call) {
-        RENEW => renewal(call, lease(call), HOUR_MS / 1000),
+        RENEW => renewal(call, lease(call), HOUR.as_secs().cast_signed()),
         GRANT => {
             let LeaseGrantRequest { id, ttl } = Message::decode(call.message()).expect("a request");
             GrpcReply::message(&LeaseGrantResponse { header, id, ttl, error: String::new() }.encode_to_vec())
@@ -71,11 +72,11 @@ pub(super) fn failing_once(name: &'static str, reply: GrpcReply) -> ScriptedGrpc
 /// A client that starts at the first server.
 pub(super) fn client_of(servers: &[&ScriptedGrpc]) -> Client {
     let endpoints: Vec<_> = servers.iter().map(|server| server.endpoint()).collect();
-    Client::starting_at_first(|| Config::new(&endpoints).patient(), &endpoints[0])
+    starting_at_first(&config(&endpoints).request_timeout(PATIENT), &endpoints[0])
 }
 
 /// Waits until the session is renewed or lost.
 pub(super) fn is_renewed(session: &Session) -> bool {
-    wait_until("a renewal or the loss", || session.left_ms() > HOUR_MS / 2 || session.status() != ETCD_OK);
-    session.status() == ETCD_OK
+    wait_until("a renewal or the loss", || session.time_left() > HOUR / 2 || session.check().is_err());
+    session.check().is_ok()
 }

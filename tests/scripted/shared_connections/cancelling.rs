@@ -2,8 +2,8 @@
 //!
 //! The first call begins on its own thread, and the others on that of the client. Each test ends one of either kind.
 
-use etcd_client::capi::status::*;
-use etcd_test_harness::{Context, KvPut};
+use etcd_client::{Context, ErrorKind, Outcome};
+use etcd_test_clients::ms;
 use etcd_test_support::{Gate, wait_until};
 
 use super::{calls_with, connected, holding, on_threads, promptly, status_and_outcome};
@@ -11,18 +11,19 @@ use super::{calls_with, connected, holding, on_threads, promptly, status_and_out
 const CALLS: usize = 6;
 
 /// Starts writes in order. The one at `position` has the context, and `end` runs when all have arrived.
-fn assert_leaves_alone(position: usize, make_context: fn() -> Context, end: fn(&Context), status: i32) {
+fn assert_leaves_alone(position: usize, make_context: fn() -> Context, end: fn(&Context), status: ErrorKind) {
     let (gate, has_left) = (Gate::new(), Gate::new());
     let server = holding(&gate);
     let (client, context) = (connected(&server), make_context());
     let write = |number| {
         server.wait_for_calls(1 + number);
-        let result = client.kv_with((number == position).then_some(&context)).put("held", "v");
+        let put = client.kv().put("held", "v");
         if number == position {
+            let result = put.context(&context).wait();
             has_left.open();
-            assert_eq!(status_and_outcome(result), (status, ETCD_MAYBE_APPLIED));
+            assert_eq!(status_and_outcome(result), (status, Outcome::MaybeApplied));
         } else {
-            result.expect("an answer");
+            put.wait().expect("an answer");
         }
     };
     on_threads(CALLS, write, || {
@@ -38,14 +39,14 @@ fn assert_leaves_alone(position: usize, make_context: fn() -> Context, end: fn(&
 #[test]
 fn a_cancelled_call_harms_no_other() {
     for position in [0, 3] {
-        assert_leaves_alone(position, Context::new, Context::cancel, ETCD_ERR_CANCELED);
+        assert_leaves_alone(position, Context::new, Context::cancel, ErrorKind::Canceled);
     }
 }
 
 #[test]
 fn a_call_that_times_out_harms_no_other() {
-    let context = || Context::with_timeout_ms(4000);
-    on_threads(2, |number| assert_leaves_alone([0, 3][number], context, |_| {}, ETCD_ERR_DEADLINE_EXCEEDED), || {});
+    let context = || Context::with_timeout(ms(4000));
+    on_threads(2, |number| assert_leaves_alone([0, 3][number], context, |_| {}, ErrorKind::DeadlineExceeded), || {});
 }
 
 #[test]
@@ -54,15 +55,19 @@ fn a_cancelled_future_harms_no_other() {
         let gate = Gate::new();
         let server = holding(&gate);
         let client = connected(&server);
-        let mut futures: Vec<_> = (0..CALLS).map(|_| client.kv().put_async("held", "v", &KvPut::default())).collect();
+        let contexts = [(); CALLS].map(|()| Context::new());
+        let mut futures: Vec<_> =
+            contexts.iter().map(|context| client.kv().put("held", "v").context(context).start()).collect();
         server.wait_for_calls(1 + CALLS);
         let cancelled = futures.remove(position);
         promptly(|| {
-            cancelled.cancel();
-            assert_eq!(status_and_outcome(cancelled.finish_kv()), (ETCD_ERR_CANCELED, ETCD_MAYBE_APPLIED));
+            contexts[position].cancel();
+            assert_eq!(status_and_outcome(cancelled.wait()), (ErrorKind::Canceled, Outcome::MaybeApplied));
             wait_until("the reset of its stream", || server.resets() == 1);
             gate.open();
-            futures.iter().for_each(|future| drop(future.finish_kv().expect("an answer")));
+            for future in futures {
+                future.wait().expect("an answer");
+            }
         });
     }
 }

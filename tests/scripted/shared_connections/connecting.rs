@@ -1,5 +1,7 @@
 //! A call waits only briefly for the connection that another call is opening, and uses whichever is ready first.
 
+use etcd_client::Client;
+use etcd_test_clients::PATIENT;
 use etcd_test_support::certificates::LOCAL_NAMES;
 use etcd_test_support::{Authority, Gate, RawServer, Relay, ScriptedGrpc, TlsFront, wait_until};
 
@@ -17,7 +19,8 @@ fn assert_second_call_returns(handshake: usize) {
         held[number.min(1)].wait();
         relay.adopt(client);
     });
-    let client = Protocol::V3.trusting(&authority, &[link.https()]).patient().connect_timeout_ms(60_000).build();
+    let config = Protocol::V3.trusting(&authority, &[link.https()]).request_timeout(PATIENT).connect_timeout(PATIENT);
+    let client = Client::new(config).expect("a client");
     let get = |number| {
         wait_until("the earlier call connects", || link.connections() >= number);
         promptly(|| assert_get(&client, "key"));

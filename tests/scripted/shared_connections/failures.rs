@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use etcd_client::capi::status::*;
-use etcd_test_harness::{Client, Context};
+use etcd_client::{Client, Context, Error, ErrorKind, Outcome};
+use etcd_test_clients::ms;
 use etcd_test_support::scripted_grpc::frame::{Frame, GOAWAY, PING};
 use etcd_test_support::{Gate, GrpcCall, GrpcReply, ScriptedGrpc, holds_unless_stalled, wait_until};
 
@@ -33,7 +33,7 @@ fn resent_after(fault: fn(&GrpcCall) -> GrpcReply, call: impl Fn(&Client, usize)
         on_threads(CALLS, |number| assert!(call(&client, number) || !is_shared(), "call {number}"), release);
         resent = calls_with(&server, "key").len() - CALLS;
         if is_shared() {
-            client.kv().put("next", "v").expect("a new connection");
+            client.kv().put("next", "v").wait().expect("a new connection");
             assert_ne!(calls_with(&server, "next")[0].connection, 0);
             server.wait_for_ended(1);
         }
@@ -44,9 +44,10 @@ fn resent_after(fault: fn(&GrpcCall) -> GrpcReply, call: impl Fn(&Client, usize)
 
 #[test]
 fn a_broken_connection_repeats_reads_and_leaves_writes_undecided() {
+    let is_undecided = |failure: Error| failure.kind() == ErrorKind::Io && failure.outcome() == Outcome::MaybeApplied;
     let call = |client: &Client, number| match number % 2 {
-        0 => client.kv().get("key").is_ok(),
-        _ => client.kv().put("key", "v").is_err_and(|f| (f.status, f.outcome) == (ETCD_ERR_IO, ETCD_MAYBE_APPLIED)),
+        0 => client.kv().get("key").wait().is_ok(),
+        _ => client.kv().put("key", "v").wait().is_err_and(is_undecided),
     };
     assert_eq!(resent_after(|_| GrpcReply::silence().reset(), call), CALLS / 2);
     assert_eq!(resent_after(|_| GrpcReply::silence().close(), call), CALLS / 2);
@@ -60,7 +61,7 @@ fn goaway_repeats_only_the_writes_that_the_server_did_not_take() {
         let notice = GrpcReply::silence().frame(Frame::new(GOAWAY, 0, 0, [LAST_STREAM.to_be_bytes(), [0; 4]].concat()));
         if call.stream <= LAST_STREAM { notice.followed_by(answer(call)) } else { notice }
     };
-    assert_eq!(resent_after(go_away, |client, _| client.kv().put("key", "v").is_ok()), CALLS - 5);
+    assert_eq!(resent_after(go_away, |client, _| client.kv().put("key", "v").wait().is_ok()), CALLS - 5);
 }
 
 /// A connection that gets a key with `lost` answers no call again: it only sends a ping for each.
@@ -84,15 +85,15 @@ fn a_silent_connection_leaves_writes_undecided_and_is_closed() {
     let server = losing_connections();
     let (client, context) = (connected(&server), Context::new());
     let write = |_| {
-        let result = client.kv_with(Some(&context)).put("lost", "v");
-        assert_eq!(status_and_outcome(result), (ETCD_ERR_CANCELED, ETCD_MAYBE_APPLIED));
+        let result = client.kv().put("lost", "v").context(&context).wait();
+        assert_eq!(status_and_outcome(result), (ErrorKind::Canceled, Outcome::MaybeApplied));
     };
     on_threads(CALLS, write, || {
         wait_for_silence(&server);
         context.cancel();
     });
     server.wait_for_ended(1);
-    client.kv().put("next", "v").expect("a new connection");
+    client.kv().put("next", "v").wait().expect("a new connection");
     assert_eq!(calls_with(&server, "lost").len(), CALLS);
 }
 
@@ -100,10 +101,10 @@ fn a_silent_connection_leaves_writes_undecided_and_is_closed() {
 fn new_calls_avoid_a_silent_connection_on_which_others_still_wait() {
     let server = losing_connections();
     let (client, context) = (connected(&server), Context::new());
-    let write = |_| drop(client.kv_with(Some(&context)).put("lost", "v"));
+    let write = |_| drop(client.kv().put("lost", "v").context(&context).wait());
     on_threads(CALLS, write, || {
         wait_for_silence(&server);
-        let result = client.kv_with(Some(&Context::with_timeout_ms(30_000))).put("next", "v");
+        let result = client.kv().put("next", "v").timeout(ms(30_000)).wait();
         context.cancel();
         result.expect("a new connection");
     });

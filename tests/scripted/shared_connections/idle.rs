@@ -4,7 +4,7 @@
 use std::thread;
 use std::time::Duration;
 
-use etcd_test_harness::KvGet;
+use etcd_client::Client;
 use etcd_test_support::scripted_grpc::frame::{Frame, GOAWAY, PING};
 use etcd_test_support::{Gate, GrpcReply, Laboratory, ScriptedGrpc, wait_until};
 
@@ -19,7 +19,7 @@ fn writes_notice_a_closed_connection_before_they_are_sent() {
             server.say_to_idle(&Frame::new(PING, 0, 0, [0; 8]));
         }
         assert!(server.close_idle_connections() > 0);
-        on_threads(16, |_| drop(client.kv().put("key", "v").expect("a new connection")), || {});
+        on_threads(16, |_| drop(client.kv().put("key", "v").wait().expect("a new connection")), || {});
     }
     assert_eq!((calls_with(&server, "key").len(), server.pings()), (32, 0));
 }
@@ -41,10 +41,10 @@ fn a_write_passes_several_closed_connections_after_an_outage_of_a_proxy() {
         wait_until("three puts wait", || calls_with(&server, "held").len() == 3);
         gate.open();
     };
-    on_threads(3, |_| drop(client.kv().put("held", large.as_str()).expect("an answer")), release);
-    client.kv().get("down").expect_err("the proxy has no member");
+    on_threads(3, |_| drop(client.kv().put("held", large.as_str()).wait().expect("an answer")), release);
+    client.kv().get("down").wait().expect_err("the proxy has no member");
     assert!(server.close_idle_connections() >= 2);
-    client.kv().put("key", "v").expect("a new connection");
+    client.kv().put("key", "v").wait().expect("a new connection");
 }
 
 #[test]
@@ -52,8 +52,8 @@ fn the_background_thread_answers_pings_on_idle_connections_and_closes_them_at_a_
     let server = ScriptedGrpc::by(answer);
     let client = connected(&server);
     let call_both_ways = || {
-        client.kv().get_async("key", &KvGet::default()).finish_kv().expect("a get");
-        client.kv().put("key", "v").expect("a put");
+        client.kv().get("key").start().wait().expect("a get");
+        client.kv().put("key", "v").wait().expect("a put");
     };
     for round in 1..=2 {
         call_both_ways();
@@ -81,16 +81,16 @@ mod long {
         let healthy_client = connected(&healthy);
         let laboratory = Laboratory::start(1);
         laboratory.in_client_namespace(|| {
-            let client = config(laboratory.member(0).endpoint()).build();
-            client.kv().put("key", "1").expect("a connection");
+            let client = Client::new(config(laboratory.member(0).endpoint())).expect("a client");
+            client.kv().put("key", "1").wait().expect("a connection");
             let Ok(cut) = laboratory.cut_off(0) else { return };
             // A restart makes the member forget the connection, which the client is not told.
             drop(laboratory.kill(0));
             thread::sleep(IDLE);
             cut.end();
-            client.kv().put("key", "2").expect("a new connection");
+            client.kv().put("key", "2").wait().expect("a new connection");
         });
-        healthy_client.kv().put("key", "v").expect("the same connection");
+        healthy_client.kv().put("key", "v").wait().expect("the same connection");
         assert_eq!((healthy.connections(), healthy.pings()), (1, 0));
     }
 }

@@ -1,6 +1,7 @@
 //! A large message on a slow link does not hold up small calls. Here the link stops until the small calls are done.
 
 use etcd_client::testing::messages::{KeyValue, RangeResponse, ResponseHeader};
+use etcd_test_clients::ValueText;
 use etcd_test_support::scripted_grpc::frame::{Frame, PING, SETTINGS, WINDOW_UPDATE};
 use etcd_test_support::{Gate, GrpcCall, GrpcReply, ScriptedGrpc, wait_until};
 use prost::Message;
@@ -29,7 +30,7 @@ fn small_calls_pass_a_large_answer() {
     let server =
         ScriptedGrpc::by(move |call| if mentions(call, "large") { large_answer(call, &slow) } else { answer(call) });
     let client = connected(&server);
-    let get_large = |_| assert_eq!(client.kv().get("large").expect("an answer").value().len(), LARGE);
+    let get_large = |_| assert_eq!(client.kv().get("large").wait().expect("an answer").value_text().len(), LARGE);
     on_threads(1, get_large, || {
         wait_until("the client has read the start", || server.pongs() == 1);
         promptly(|| assert_get(&client, "small"));
@@ -51,7 +52,7 @@ fn flow_control_limits_how_much_of_a_large_answer_precedes_a_waiting_call() {
         let (client, mut updates, mut settings) = (connected(&server), Vec::new(), Vec::new());
         let get = |number: usize| {
             server.wait_for_calls(1 + number);
-            client.kv().get(["small", "large"][number]).expect("an answer");
+            client.kv().get(["small", "large"][number]).wait().expect("an answer");
         };
         on_threads(2, get, || {
             wait_until("the client has read the start", || server.pongs() == 1);
@@ -82,7 +83,7 @@ fn small_calls_pass_a_large_request() {
     };
     let server = ScriptedGrpc::hasty(stop_reading, answer);
     let client = connected(&server);
-    let put_large = |_| drop(client.kv().put("large", vec![b'v'; LARGE]).expect("an answer"));
+    let put_large = |_| drop(client.kv().put("large", vec![b'v'; LARGE]).wait().expect("an answer"));
     on_threads(1, put_large, || {
         has_begun.wait();
         promptly(|| assert_get(&client, "small"));

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use etcd_test_harness::{Client, KvGet};
+use etcd_client::Client;
+use etcd_client::kv::GetOptions;
+use etcd_test_clients::{PATIENT, ValueText};
 use etcd_test_support::certificates::LOCAL_NAMES;
 use etcd_test_support::{Authority, Gate, ScriptedGrpc, TlsFront, holds_unless_stalled};
 
@@ -28,7 +30,7 @@ fn get_together(threads: usize, server: &ScriptedGrpc, gate: &Gate, get: impl Fn
 }
 
 fn client_of(server: &ScriptedGrpc) -> Client {
-    config(server.endpoint()).build()
+    Client::new(config(server.endpoint())).expect("a client")
 }
 
 #[test]
@@ -45,7 +47,8 @@ fn sixty_four_threads_use_one_tls_connection() {
     assert_connections(1, |server, gate| {
         let tls = Protocol::V3.over_tls(authority.server(&LOCAL_NAMES).server_config(None));
         let front = TlsFront::start(server.address(), tls, true);
-        let client = Protocol::V3.trusting(&authority, &[front.endpoint()]).patient().build();
+        let config = Protocol::V3.trusting(&authority, &[front.endpoint()]).request_timeout(PATIENT);
+        let client = Client::new(config).expect("a client");
         get_together(64, server, gate, |key| assert_get(&client, key));
     });
 }
@@ -54,7 +57,7 @@ fn sixty_four_threads_use_one_tls_connection() {
 fn the_keys_api_shares_the_connection_with_native_calls() {
     assert_connections(1, |server, gate| {
         let client = client_of(server);
-        get_together(64, server, gate, |key| assert_eq!(client.get(key).expect(key).value(), key));
+        get_together(64, server, gate, |key| assert_eq!(client.keys().get(key).wait().expect(key).value_text(), key));
         assert_get(&client, "native");
     });
 }
@@ -64,13 +67,13 @@ fn native_futures_run_256_at_a_time_on_one_connection() {
     assert_connections(1, |server, gate| {
         let client = client_of(server);
         let keys: Vec<_> = (0..300).map(|number| format!("held{number}")).collect();
-        let options = KvGet { serializable: true, ..KvGet::default() };
-        let futures: Vec<_> = keys.iter().map(|key| client.kv().get_async(key, &options)).collect();
+        let options = GetOptions::new().serializable(true);
+        let futures: Vec<_> = keys.iter().map(|key| client.kv().get_with(key, &options).start()).collect();
         server.wait_for_calls(256);
         assert_eq!(calls_with(server, "held").len(), 256);
         gate.open();
         for (key, future) in keys.iter().zip(futures) {
-            assert_eq!(future.finish_kv().expect(key).value(), key);
+            assert_eq!(future.wait().expect(key).value_text(), key);
         }
     });
 }

@@ -12,8 +12,10 @@ use std::sync::Barrier;
 use std::thread;
 use std::time::{Duration, Instant};
 
+use etcd_client::kv;
 use etcd_client::testing::messages::{PutResponse, ResponseHeader};
-use etcd_test_harness::{Client, Config, KvResult};
+use etcd_client::{Client, Config, Error, ErrorKind, Outcome};
+use etcd_test_clients::{ValueText, ms};
 use etcd_test_support::{Gate, GrpcCall, GrpcReply, ScriptedGrpc};
 use prost::Message;
 
@@ -25,12 +27,16 @@ const SUSPECT_STALL: Duration = Duration::from_millis(50);
 /// Timeouts are so long that no timer rescues a call before its test has failed.
 /// These tests count requests, so each call gets its own.
 fn config(endpoint: String) -> Config {
-    Protocol::V3.config(&[endpoint]).set("batch_reads", "false").request_timeout_ms(120_000).connect_timeout_ms(120_000)
+    Protocol::V3
+        .config(&[endpoint])
+        .set("batch_reads", "false")
+        .request_timeout(ms(120_000))
+        .connect_timeout(ms(120_000))
 }
 
 /// A client that has made one call.
 fn connected(server: &ScriptedGrpc) -> Client {
-    let client = config(server.endpoint()).build();
+    let client = Client::new(config(server.endpoint())).expect("a client");
     assert_get(&client, "first");
     client
 }
@@ -63,12 +69,12 @@ fn holding(gate: &Gate) -> ScriptedGrpc {
 }
 
 fn assert_get(client: &Client, key: &str) {
-    assert_eq!(client.kv().get(key).expect(key).value(), key);
+    assert_eq!(client.kv().get(key).wait().expect(key).value_text(), key);
 }
 
-fn status_and_outcome(result: KvResult) -> (i32, i32) {
+fn status_and_outcome(result: Result<kv::PutResponse, Error>) -> (ErrorKind, Outcome) {
     let failure = result.expect_err("a failure");
-    (failure.status, failure.outcome)
+    (failure.kind(), failure.outcome())
 }
 
 /// Runs `work` on `count` threads that start together, and `meanwhile` on this one.

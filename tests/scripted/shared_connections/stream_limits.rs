@@ -1,8 +1,8 @@
 //! Servers that refuse streams.
 
-use etcd_client::capi::status::*;
 use etcd_client::testing::messages::{Member, MemberListResponse, ResponseHeader, WatchResponse};
-use etcd_test_harness::Context;
+use etcd_client::{Client, ErrorKind, Outcome};
+use etcd_test_clients::ms;
 use etcd_test_support::{GrpcReply, ScriptedGrpc};
 use prost::Message;
 
@@ -24,11 +24,11 @@ fn a_refused_stream_is_not_retried_until_the_deadline() {
     let members = vec![Member { id: 1, client_urls: vec![refusing.endpoint()], ..Member::default() }];
     let seed =
         ScriptedGrpc::always(GrpcReply::message(&MemberListResponse { header: header(), members }.encode_to_vec()));
-    let client = config(seed.endpoint()).build();
-    client.sync().expect("the members");
+    let client = Client::new(config(seed.endpoint())).expect("a client");
+    client.sync().wait().expect("the members");
     drop(seed);
-    let failure = client.kv_with(Some(&Context::with_timeout_ms(30_000))).get("refused").expect_err("refused");
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED), "{failure:?}");
+    let failure = client.kv().get("refused").timeout(ms(30_000)).wait().expect_err("refused");
+    assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::Cluster, Outcome::NotApplied), "{failure:?}");
     assert!(calls_with(&refusing, "refused").len() < 50);
 }
 
@@ -38,11 +38,11 @@ fn a_proxy_that_refuses_every_stream_gets_few_connections_until_it_answers_again
         _ if mentions(call, "refused") => GrpcReply::reset_stream(REFUSED_STREAM),
         _ => answer(call),
     });
-    let client = config(server.endpoint()).build();
+    let client = Client::new(config(server.endpoint())).expect("a client");
     // A refusal retires its connection, so each of these requests has one of its own.
     let requests_of_a_get = |key: &str| {
-        let failure = client.kv().get(key).expect_err("refused");
-        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED), "{failure:?}");
+        let failure = client.kv().get(key).wait().expect_err("refused");
+        assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::Cluster, Outcome::NotApplied), "{failure:?}");
         calls_with(&server, key).len()
     };
     assert_eq!((requests_of_a_get("refused/first"), requests_of_a_get("refused/second")), (10, 2));
