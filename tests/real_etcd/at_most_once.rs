@@ -4,9 +4,10 @@
 use std::thread;
 use std::time::Duration;
 
-use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, Failure, KvPut, Response, Set};
+use etcd_client::keys::{Response, SetOptions};
+use etcd_client::kv::PutOptions;
+use etcd_client::{Client, Error, ErrorKind, Outcome, Protocol};
+use etcd_test_clients::{PATIENT, ValueText, client, config, config_over_v2, ms, starting_at_first, text};
 use etcd_test_support::relay::{Fault, Mode};
 use etcd_test_support::{EtcdCluster, EtcdServer, Gate, Relay, wait_until};
 
@@ -18,25 +19,23 @@ pub(crate) fn pause() {
     thread::sleep(Duration::from_millis(60));
 }
 
-fn protocols() -> Vec<i32> {
-    if is_v3() { vec![ETCD_PROTOCOL_V3] } else { vec![ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3] }
+fn protocols() -> Vec<Protocol> {
+    if is_v3() { vec![Protocol::V3] } else { vec![Protocol::V2, Protocol::V3] }
 }
 
-fn client_from(cluster: &EtcdCluster, first: usize, protocol: i32) -> Client {
-    Client::starting_at_first(|| Config::new(&cluster.endpoints()).protocol(protocol), &cluster[first].endpoint())
+fn client_from(cluster: &EtcdCluster, first: usize, protocol: Protocol) -> Client {
+    starting_at_first(&config(&cluster.endpoints()).protocol(protocol), &cluster[first].endpoint())
 }
 
-type Write = fn(&Client, &str) -> Result<Response, Failure>;
+type Write = fn(&Client, &str) -> Result<Response, Error>;
 
 /// Each finds the file `DIR/old`.
 const WRITES: [Write; 5] = [
-    |client, dir| client.set(&format!("{dir}/old"), "new"),
-    |client, dir| client.set_with(None, &format!("{dir}/new"), "new", &Set { ttl_ms: Some(600_000), ..Set::default() }),
-    |client, dir| {
-        client.set_with(None, &format!("{dir}/old"), "new", &Set { prev_value: Some("old"), ..Set::default() })
-    },
-    |client, dir| client.create_in_order(dir, "job", None),
-    |client, dir| client.delete(&format!("{dir}/old")),
+    |client, dir| client.keys().set(&format!("{dir}/old"), "new").wait(),
+    |client, dir| client.keys().set_with(&format!("{dir}/new"), "new", &SetOptions::new().ttl(ms(600_000))).wait(),
+    |client, dir| client.keys().set_with(&format!("{dir}/old"), "new", &SetOptions::new().prev_value("old")).wait(),
+    |client, dir| client.keys().create_in_order(dir, "job").wait(),
+    |client, dir| client.keys().delete(&format!("{dir}/old")).wait(),
 ];
 
 /// Each kind of write begins at each member, over each protocol, just after the fault.
@@ -48,8 +47,8 @@ fn every_write_succeeds_once_after(name: &str, fault: impl Fn(&EtcdCluster) -> u
         for first in 0..3 {
             for (number, write) in WRITES.into_iter().enumerate() {
                 let client = client_from(cluster, first, protocol);
-                let dir = format!("/{name}/{protocol}-{first}-{number}");
-                client.set(&format!("{dir}/old"), "old").expect("before the fault");
+                let dir = format!("/{name}/{protocol:?}-{first}-{number}");
+                client.keys().set(&format!("{dir}/old"), "old").wait().expect("before the fault");
                 writers.push((client, dir, write));
             }
         }
@@ -60,7 +59,7 @@ fn every_write_succeeds_once_after(name: &str, fault: impl Fn(&EtcdCluster) -> u
         let writing = writers.iter().map(|(client, dir, write)| {
             scope.spawn(move || {
                 write(client, dir).unwrap_or_else(|failure| panic!("{dir}: {failure:?}"));
-                client.set(&format!("{dir}/old"), "last").expect("a later write");
+                client.keys().set(&format!("{dir}/old"), "last").wait().expect("a later write");
                 listing(client, dir)
             })
         });
@@ -73,15 +72,17 @@ fn every_write_succeeds_once_after(name: &str, fault: impl Fn(&EtcdCluster) -> u
     cluster.wait_healthy();
     for ((client, dir, _), before) in writers.iter().zip(listings) {
         // This passes behind whatever that member has held back.
-        client_from(cluster, struck, client.protocol()).set(&format!("/{name}/back"), "").expect("it is back");
+        let returned = client_from(cluster, struck, client.protocol());
+        returned.keys().set(&format!("/{name}/back"), "").wait().expect("it is back");
         assert!(before.len() <= 2, "{dir}: {before:?}");
         assert_eq!(listing(client, dir), before, "{dir} has got a late copy");
     }
 }
 
 fn listing(client: &Client, dir: &str) -> Vec<(String, u64)> {
-    let children = client.get(dir).expect("a listing").node.expect("a node").children;
-    let mut listing: Vec<_> = children.into_iter().map(|child| (child.key, child.modified_index)).collect();
+    let response = client.keys().get(dir).wait().expect("a listing");
+    let children = response.node().expect("a node").children();
+    let mut listing: Vec<_> = children.map(|child| (text(child.key()), child.modified_index())).collect();
     listing.sort();
     listing
 }
@@ -118,19 +119,19 @@ fn grants_revokes_and_guarded_puts_outlast_an_election() {
     let guard = cluster();
     let cluster = guard.as_ref().expect("a cluster");
     let leader = cluster.leader();
-    let client = &Client::of(&cluster[cluster.followers()[0]].endpoint());
-    let old_lease = client.lease_grant(None, 600_000, 0).expect("a lease").id;
-    let revision = client.kv().put("guarded", "old").expect("a put").revision;
-    let leases_before = client.lease_list(None).expect("the leases").len();
+    let client = &client(&cluster[cluster.followers()[0]].endpoint());
+    let old_lease = client.leases().grant(ms(600_000)).wait().expect("a lease").id;
+    let revision = client.kv().put("guarded", "old").wait().expect("a put").header.revision;
+    let leases_before = client.leases().list().wait().expect("the leases").len();
     cluster[leader].kill();
     let new_lease = thread::scope(|scope| {
-        scope.spawn(|| client.lease_revoke(None, old_lease).expect("a revoke"));
-        let swap = KvPut { prev_revision: Some(revision), ..KvPut::default() };
-        scope.spawn(move || client.kv().put_with("guarded", "new", &swap).expect("a swap"));
-        client.lease_grant(None, 600_000, 0).expect("a grant").id
+        scope.spawn(|| client.leases().revoke(old_lease).wait().expect("a revoke"));
+        let swap = PutOptions::new().prev_revision(revision);
+        scope.spawn(move || client.kv().put_with("guarded", "new", &swap).wait().expect("a swap"));
+        client.leases().grant(ms(600_000)).wait().expect("a grant").id
     });
-    assert_eq!(client.kv().get("guarded").expect("a get").kvs[0].version, 2);
-    let leases = client.lease_list(None).expect("the leases");
+    assert_eq!(client.kv().get("guarded").wait().expect("a get").kvs[0].version(), 2);
+    let leases = client.leases().list().wait().expect("the leases");
     assert!(leases.contains(&new_lease) && !leases.contains(&old_lease) && leases.len() <= leases_before, "{leases:?}");
 }
 
@@ -141,35 +142,37 @@ const REVOKE_OF_42: &str = "\0\0\0\0\x02\x08\x2a";
 fn a_late_copy_of_a_revoke_finds_no_new_lease_with_its_id() {
     let server = EtcdServer::builder().plain().start();
     let relay = Relay::to(server.endpoint());
-    let client = Client::of(&relay.endpoint());
-    client.lease_grant(None, 600_000, 42).expect("a lease");
+    let client = client(&relay.endpoint());
+    client.leases().grant_with_id(ms(600_000), 42).wait().expect("a lease");
     relay.break_next(REVOKE_OF_42, Fault::Delay(Gate::new()));
-    client.lease_revoke(None, 42).expect("the second copy");
+    client.leases().revoke(42).wait().expect("the second copy");
     assert!(relay.has_struck());
-    let failure = client.lease_grant(None, 600_000, 42).expect_err("the first copy would end that lease");
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_INVALID_ARGUMENT, ETCD_NOT_APPLIED), "{failure:?}");
-    assert!(client.lease_list(None).expect("the leases").is_empty());
+    let failure =
+        client.leases().grant_with_id(ms(600_000), 42).wait().expect_err("the first copy would end that lease");
+    assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::InvalidArgument, Outcome::NotApplied), "{failure:?}");
+    assert!(client.leases().list().wait().expect("the leases").is_empty());
 
-    client.lease_grant(None, 600_000, 43).expect("another id");
-    client.lease_revoke(None, 43).expect("a revoke");
-    client.lease_grant(None, 600_000, 43).expect("no copy is under way");
+    client.leases().grant_with_id(ms(600_000), 43).wait().expect("another id");
+    client.leases().revoke(43).wait().expect("a revoke");
+    client.leases().grant_with_id(ms(600_000), 43).wait().expect("no copy is under way");
 }
 
 #[test]
 fn a_revoke_that_has_timed_out_finds_no_new_lease_with_its_id() {
     let server = EtcdServer::builder().plain().start();
     let relay = Relay::to(server.endpoint());
-    let client = Client::of(&relay.endpoint());
-    client.lease_grant(None, 600_000, 42).expect("a lease");
+    let client = client(&relay.endpoint());
+    client.leases().grant_with_id(ms(600_000), 42).wait().expect("a lease");
     relay.break_next(REVOKE_OF_42, Fault::Hold(Gate::new()));
-    let failure = client.lease_revoke(Some(&Context::with_timeout_ms(200)), 42).expect_err("no time for a second copy");
-    assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED, "{failure:?}");
-    Client::of(&server.endpoint()).lease_revoke(None, 42).expect("a revoke");
-    let failure = client.lease_grant(None, 600_000, 42).expect_err("the first revoke would end that lease");
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_INVALID_ARGUMENT, ETCD_NOT_APPLIED), "{failure:?}");
+    let failure = client.leases().revoke(42).timeout(ms(200)).wait().expect_err("no time for a second copy");
+    assert_eq!(failure.outcome(), Outcome::MaybeApplied, "{failure:?}");
+    etcd_test_clients::client(&server.endpoint()).leases().revoke(42).wait().expect("a revoke");
+    let failure =
+        client.leases().grant_with_id(ms(600_000), 42).wait().expect_err("the first revoke would end that lease");
+    assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::InvalidArgument, Outcome::NotApplied), "{failure:?}");
 
-    client.lease_revoke(None, 43).expect_err("no such lease");
-    client.lease_grant(None, 600_000, 43).expect("no revoke is under way");
+    client.leases().revoke(43).wait().expect_err("no such lease");
+    client.leases().grant_with_id(ms(600_000), 43).wait().expect("no revoke is under way");
 }
 
 #[test]
@@ -177,41 +180,44 @@ fn a_write_in_doubt_leaves_a_rival_alone_and_its_message_says_that_it_may_have_h
     let server = EtcdServer::builder().plain().start();
     for protocol in protocols() {
         let relay = Relay::to(server.endpoint());
-        let client = Config::new(&[relay.endpoint()]).protocol(protocol).patient().build();
-        let rival = Config::new(&[server.endpoint()]).protocol(protocol).build();
+        let client =
+            Client::new(config(&[relay.endpoint()]).protocol(protocol).request_timeout(PATIENT)).expect("a client");
+        let rival = Client::new(config(&[server.endpoint()]).protocol(protocol)).expect("a client");
         relay.break_next("mine", Fault::LoseResponses);
         let failure = thread::scope(|scope| {
             // Over v3, a plain set would find out.
             let writing = scope.spawn(|| {
-                if protocol == ETCD_PROTOCOL_V2 { client.set("/k", "mine") } else { client.create("/k", "mine") }
+                if protocol == Protocol::V2 {
+                    client.keys().set("/k", "mine").wait()
+                } else {
+                    client.keys().create("/k", "mine").wait()
+                }
             });
-            wait_until("it has run", || rival.get("/k").is_ok());
-            rival.set("/k", "theirs").expect("a set");
+            wait_until("it has run", || rival.keys().get("/k").wait().is_ok());
+            rival.keys().set("/k", "theirs").wait().expect("a set");
             relay.cut();
             writing.join().expect("no panic").expect_err("no response")
         });
-        assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED);
-        assert!(failure.message.ends_with("; the write may have been applied"), "{failure:?}");
-        assert_eq!(rival.get("/k").expect("a get").value(), "theirs");
+        assert_eq!(failure.outcome(), Outcome::MaybeApplied);
+        assert!(failure.to_string().ends_with("; the write may have been applied"), "{failure:?}");
+        assert_eq!(rival.keys().get("/k").wait().expect("a get").value_text(), "theirs");
     }
 }
 
 #[test]
 fn a_distant_cluster_applies_a_first_set_once() {
     let server = EtcdServer::builder().plain().enable_v2(false).auth("root", "secret").start();
-    let near = Config::new(&[server.endpoint()]).credentials("root", "secret").build();
-    near.set("/k", "old").expect("a set");
+    let near = Client::new(config(&[server.endpoint()]).credentials("root", "secret")).expect("a client");
+    near.keys().set("/k", "old").wait().expect("a set");
     let relays = [(); 3].map(|()| Relay::to(server.endpoint()));
     for relay in &relays {
         relay.set_mode(Mode::Slow { delay: Duration::from_millis(120), bytes_per_second: 10_000_000 });
     }
-    let distant = Config::new(&relays.each_ref().map(Relay::endpoint))
-        .protocol(ETCD_PROTOCOL_V3)
-        .credentials("root", "secret")
-        .build();
-    distant.set("/k", "new").expect("a set");
-    distant.set("/other", "").expect("a later write");
-    assert_eq!(near.kv().get("/k").expect("a get").kvs[0].version, 2);
+    let distant = config(&relays.each_ref().map(Relay::endpoint)).protocol(Protocol::V3).credentials("root", "secret");
+    let distant = Client::new(distant).expect("a client");
+    distant.keys().set("/k", "new").wait().expect("a set");
+    distant.keys().set("/other", "").wait().expect("a later write");
+    assert_eq!(near.kv().get("/k").wait().expect("a get").kvs[0].version(), 2);
 }
 
 #[test]
@@ -222,10 +228,10 @@ fn a_user_of_one_directory_writes_over_v2_and_is_refused_the_read_only_once() {
     let server = EtcdServer::builder().plain().auth("root", "secret").start();
     server.add_narrow_v2_user("bob", "secret");
     let relay = Relay::to(server.endpoint());
-    let bob = Config::over_v2(&[relay.endpoint()]).credentials("bob", "secret").build();
+    let bob = Client::new(config_over_v2(&[relay.endpoint()]).credentials("bob", "secret")).expect("a client");
     for value in ["1", "2", "3"] {
         pause();
-        bob.set("/bob/k", value).expect("a set");
+        bob.keys().set("/bob/k", value).wait().expect("a set");
     }
     let methods: Vec<_> = relay.take_requests().into_iter().map(|request| request.method).collect();
     assert_eq!(methods, ["GET", "PUT", "PUT", "PUT"]);

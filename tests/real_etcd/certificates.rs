@@ -1,6 +1,7 @@
 //! Certificates as etcd itself and openssl make them, at real etcds: those of Debian, and etcd 3.7 where it was built.
 
-use etcd_test_harness::Config;
+use etcd_client::Client;
+use etcd_test_clients::config;
 use etcd_test_support::etcd_program::skips_without;
 use etcd_test_support::{EtcdServer, EtcdServerBuilder, PrivateDir, free_port};
 
@@ -42,14 +43,16 @@ fn what_etcd_makes_for_itself_can_be_trusted() {
         let data = dir.path().join("data").display().to_string();
         flags.extend(["--auto-tls".to_owned(), format!("--data-dir={data}")]);
         let (etcd, url) = speaking_tls(builder, flags);
-        let config = || Config::new(&[]).endpoints(std::slice::from_ref(&url));
-        let trusting = config().ca_file(&format!("{data}/fixtures/client/cert.pem")).build();
-        trusting.set("/a", "one").expect("trusted");
+        let config = || config(&[]).endpoints([&url]);
+        let trusting = Client::new(config().ca_file(format!("{data}/fixtures/client/cert.pem"))).expect("a client");
+        trusting.keys().set("/a", "one").wait().expect("trusted");
         assert_eq!(etcd.oracle().value("/a").as_deref(), Some("one"));
-        config().insecure_skip_verify().build().set("/a", "two").expect("trusted blindly");
-        let message = tls_failure(config().ca_file(&made("authority.pem")).build().create("/b", "one"));
+        let client = Client::new(config().insecure_skip_verify(true)).expect("a client");
+        client.keys().set("/a", "two").wait().expect("trusted blindly");
+        let client = Client::new(config().ca_file(made("authority.pem"))).expect("a client");
+        let message = tls_failure(client.keys().create("/b", "one").wait());
         // What helps is to give the certificate itself: etcd 3.7 makes one that may sign others.
-        assert!(message.contains("the server's certificate is") && message.contains("add_ca_file"), "{message}");
+        assert!(message.contains("the server's certificate is") && message.contains("Config::ca_file"), "{message}");
     }
 }
 
@@ -60,15 +63,17 @@ fn what_openssl_makes_for_clients_is_accepted() {
         flags.extend(shown_by_server("server-p521.pem"));
         flags.extend(["--client-cert-auth".to_owned(), format!("--trusted-ca-file={}", made("authority.pem"))]);
         let (etcd, url) = speaking_tls(builder, flags);
-        let config = || Config::new(&[]).endpoints(std::slice::from_ref(&url)).ca_file(&made("authority.pem"));
+        let config = || config(&[]).endpoints([&url]).ca_file(made("authority.pem"));
         for curve in ["p256", "p384", "p521"] {
             for form in ["sec1", "pkcs8"] {
                 let name = format!("client-{curve}-{form}.pem");
-                config().client_cert_files(&made(&name), None).build().set("/a", &name).expect(&name);
+                let client = Client::new(config().set("cert_file", made(&name))).expect("a client");
+                client.keys().set("/a", &name).wait().expect(&name);
                 assert_eq!(etcd.oracle().value("/a"), Some(name));
             }
         }
-        let message = tls_failure(config().build().create("/b", "one"));
+        let client = Client::new(config()).expect("a client");
+        let message = tls_failure(client.keys().create("/b", "one").wait());
         assert!(message.contains("demand") && message.contains("client certificate"), "{message}");
     }
 }
@@ -78,10 +83,12 @@ fn a_servers_certificate_of_version_1_is_taken_blindly_alone() {
     for (builder, mut flags) in etcds() {
         flags.extend(shown_by_server("server-v1.pem"));
         let (etcd, url) = speaking_tls(builder, flags);
-        let config = || Config::new(&[]).endpoints(std::slice::from_ref(&url));
-        config().insecure_skip_verify().build().set("/a", "one").expect("trusted blindly");
+        let config = || config(&[]).endpoints([&url]);
+        let client = Client::new(config().insecure_skip_verify(true)).expect("a client");
+        client.keys().set("/a", "one").wait().expect("trusted blindly");
         assert_eq!(etcd.oracle().value("/a").as_deref(), Some("one"));
-        let message = tls_failure(config().ca_file(&made("authority.pem")).build().create("/b", "one"));
+        let client = Client::new(config().ca_file(made("authority.pem"))).expect("a client");
+        let message = tls_failure(client.keys().create("/b", "one").wait());
         assert!(message.contains("X.509 version 1") && message.contains("subjectAltName"), "{message}");
     }
 }

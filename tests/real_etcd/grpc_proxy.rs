@@ -1,8 +1,8 @@
 //! What is behind etcd's own proxy for gRPC, which answers some questions itself.
 
-use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Get, Set};
+use etcd_client::keys::{GetOptions, SetOptions};
+use etcd_client::{ApiCode, Client, ErrorKind, Protocol};
+use etcd_test_clients::{PATIENT, ValueText, client, config, ms};
 use etcd_test_support::{EtcdServer, GrpcProxy, transport, wait_until};
 
 const NO_CERTIFICATES: &str = "the proxy has none";
@@ -14,24 +14,24 @@ fn a_proxy_tells_the_version_of_its_server_and_no_wrong_leader() {
     }
     let server = EtcdServer::start();
     let proxy = GrpcProxy::of(&server);
-    let client = Client::of(&proxy.endpoint());
-    let (version, _) = client.version().expect("the proxy knows it");
-    assert_eq!(version, Client::of(&server.endpoint()).version().expect("a version").0);
-    let failure = client.members_leader(None).expect_err("it names no member");
-    assert_eq!(failure.status, ETCD_ERR_NO_LEADER, "{failure:?}");
-    assert!(failure.message.contains("it is a proxy; ask a member"), "{failure:?}");
+    let client = client(&proxy.endpoint());
+    let version = client.version().wait().expect("the proxy knows it").server;
+    assert_eq!(version, etcd_test_clients::client(&server.endpoint()).version().wait().expect("a version").server);
+    let failure = client.members().leader().wait().expect_err("it names no member");
+    assert_eq!(failure.kind(), ErrorKind::NoLeader, "{failure:?}");
+    assert!(failure.to_string().contains("it is a proxy; ask a member"), "{failure:?}");
 }
 
 #[test]
 fn a_cluster_with_passwords_is_healthy_behind_a_proxy() {
     let server = EtcdServer::builder().enable_v2(false).plain().without_auth().start();
     let proxy = GrpcProxy::of(&server);
-    let admin = Client::of(&server.endpoint());
-    admin.auth().user_add("root", "toor").expect("a user");
-    admin.auth().user_grant("root", &["root"]).expect("its role");
-    admin.auth().enable().expect("passwords");
-    let client = Config::new(&[proxy.endpoint()]).credentials("root", "toor").build();
-    assert!(client.health(None).expect("an answer"));
+    let admin = client(&server.endpoint());
+    admin.users().add("root", "toor").wait().expect("a user");
+    admin.users().grant("root", ["root"]).wait().expect("its role");
+    admin.auth().enable().wait().expect("passwords");
+    let client = Client::new(config(&[proxy.endpoint()]).credentials("root", "toor")).expect("a client");
+    assert!(client.health(None).wait().expect("an answer"));
 }
 
 #[test]
@@ -41,11 +41,11 @@ fn a_sync_takes_the_address_that_a_proxy_tells_without_scheme() {
     }
     let server = EtcdServer::start();
     let proxy = GrpcProxy::of(&server);
-    let client = Client::of(&proxy.endpoint().replace("127.0.0.1", "localhost"));
-    client.sync().expect("a sync");
-    assert_eq!(client.endpoints()[0], proxy.endpoint());
-    client.set("/k", "v").expect("a set");
-    assert_eq!(client.get("/k").expect("a get").value(), "v");
+    let client = client(&proxy.endpoint().replace("127.0.0.1", "localhost"));
+    client.sync().wait().expect("a sync");
+    assert_eq!(client.endpoints().expect("the endpoints")[0], proxy.endpoint());
+    client.keys().set("/k", "v").wait().expect("a set");
+    assert_eq!(client.keys().get("/k").wait().expect("a get").value_text(), "v");
 }
 
 #[test]
@@ -55,11 +55,12 @@ fn a_request_that_is_too_large_for_a_proxy_names_the_limit_of_the_proxy() {
     }
     let server = EtcdServer::start();
     let proxy = GrpcProxy::of(&server);
-    let client = Config::new(&[proxy.endpoint()]).protocol(ETCD_PROTOCOL_V3).patient().build();
+    let client =
+        Client::new(config(&[proxy.endpoint()]).protocol(Protocol::V3).request_timeout(PATIENT)).expect("a client");
     for (len, limit) in [(3_000_000, "--max-send-bytes"), (5_000_000, "4194304 bytes")] {
         let value = "x".repeat(len);
-        for failure in [client.kv().put("k", &value).err(), client.create("/k", &value).err()] {
-            let message = failure.expect("too large").message;
+        for failure in [client.kv().put("k", &value).wait().err(), client.keys().create("/k", &value).wait().err()] {
+            let message = failure.expect("too large").to_string();
             assert!(message.contains("proxy") && message.contains(limit), "{message}");
             assert!(!message.contains("--max-request-bytes"), "{message}");
         }
@@ -73,16 +74,20 @@ fn a_key_from_the_cache_of_a_proxy_does_not_show_the_ttl_from_before_its_refresh
     }
     let server = EtcdServer::start();
     let proxy = GrpcProxy::of(&server);
-    let client_of = |endpoint| Config::new(&[endpoint]).protocol(ETCD_PROTOCOL_V3).patient().build();
+    let client_of =
+        |endpoint| Client::new(config(&[endpoint]).protocol(Protocol::V3).request_timeout(PATIENT)).expect("a client");
     let writer = client_of(server.endpoint());
-    writer.set_with(None, "/k", "v", &Set { ttl_ms: Some(100_000), ..Set::default() }).expect("a set");
-    client_of(proxy.endpoint()).get_locally("/k", &Get::default()).expect("a get that fills the cache");
-    let refresh = Set { ttl_ms: Some(900_000), refresh: true, ..Set::default() };
-    writer.set_with(None, "/k", "", &refresh).expect("a refresh");
-    let cached = client_of(proxy.endpoint()).get_locally("/k", &Get::default()).expect("a get").node.expect("a node");
-    assert!(cached.ttl_is_guessed, "{cached:?}");
-    let node = client_of(proxy.endpoint()).get("/k").expect("a get").node.expect("a node");
-    assert!(node.ttl > 100 && !node.ttl_is_guessed, "{node:?}");
+    writer.keys().set_with("/k", "v", &SetOptions::new().ttl(ms(100_000))).wait().expect("a set");
+    let local = GetOptions::new().quorum(false);
+    client_of(proxy.endpoint()).keys().get_with("/k", &local).wait().expect("a get that fills the cache");
+    let refresh = SetOptions::new().ttl(ms(900_000)).refresh(true);
+    writer.keys().set_with("/k", "", &refresh).wait().expect("a refresh");
+    let response = client_of(proxy.endpoint()).keys().get_with("/k", &local).wait().expect("a get");
+    let cached = response.node().expect("a node");
+    assert!(cached.is_ttl_guessed(), "{cached:?}");
+    let response = client_of(proxy.endpoint()).keys().get("/k").wait().expect("a get");
+    let node = response.node().expect("a node");
+    assert!(node.ttl_seconds() > Some(100) && !node.is_ttl_guessed(), "{node:?}");
 }
 
 #[test]
@@ -92,11 +97,15 @@ fn the_keys_of_an_expired_directory_are_gone_behind_a_proxy_too() {
     }
     let server = EtcdServer::start();
     let proxy = GrpcProxy::of(&server);
-    let client = Config::new(&[proxy.endpoint()]).protocol(ETCD_PROTOCOL_V3).patient().build();
-    let expiring = Set { dir: true, ttl_ms: Some(4000), ..Set::default() };
-    client.set_with(None, "/services/one", "", &expiring).expect("a directory");
-    client.set("/services/one/host", "v").expect("a set");
-    assert_eq!(client.get("/services/one/host").expect("a get that fills the cache").value(), "v");
+    let client =
+        Client::new(config(&[proxy.endpoint()]).protocol(Protocol::V3).request_timeout(PATIENT)).expect("a client");
+    let expiring = SetOptions::new().dir(true).ttl(ms(4000));
+    client.keys().set_with("/services/one", "", &expiring).wait().expect("a directory");
+    client.keys().set("/services/one/host", "v").wait().expect("a set");
+    assert_eq!(client.keys().get("/services/one/host").wait().expect("a get that fills the cache").value_text(), "v");
     wait_until("the directory has expired", || server.oracle().v3().leases().is_empty());
-    assert_eq!(client.get("/services/one/host").expect_err("it has gone").api_code, ETCD_API_KEY_NOT_FOUND);
+    assert_eq!(
+        client.keys().get("/services/one/host").wait().expect_err("it has gone").api_code(),
+        Some(ApiCode::KEY_NOT_FOUND)
+    );
 }

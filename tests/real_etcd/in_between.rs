@@ -1,8 +1,10 @@
 //! Calls with something between the client and etcd: a proxy that holds answers back, and one address for several members.
 
 use std::process::{Child, Stdio};
+use std::time::Duration;
 
-use etcd_test_harness::{Client, Watch};
+use etcd_client::keys::WatchOptions;
+use etcd_test_clients::{ValueText, client, ms};
 use etcd_test_support::child_process::spawn_for_life;
 use etcd_test_support::etcd_program::etcd_with_v2;
 use etcd_test_support::stage::command_without_settings;
@@ -12,7 +14,7 @@ use etcd_test_support::{EtcdServer, Oracle, PrivateDir, Relay, free_port, wait_u
 use super::faults::{client_from, cluster};
 use crate::without_v2::ONE_CONNECTION_PER_WATCH;
 
-const PATIENCE_MS: i64 = 30_000;
+const PATIENCE: Duration = Duration::from_secs(30);
 
 /// etcd's own proxy for the v2 API, which etcd 3.5 has no more. It hands an answer on when that is complete, or has 4 KiB.
 struct EtcdProxy {
@@ -30,8 +32,8 @@ impl EtcdProxy {
         command.stdout(Stdio::null()).stderr(Stdio::null());
         let process = spawn_for_life(command).expect("start the proxy");
         let proxy = EtcdProxy { process, endpoint, _data: data };
-        let client = Client::of(&proxy.endpoint);
-        wait_until("the proxy answers", || client.get("/").is_ok());
+        let client = client(&proxy.endpoint);
+        wait_until("the proxy answers", || client.keys().get("/").wait().is_ok());
         proxy
     }
 }
@@ -52,12 +54,12 @@ fn behind_etcds_own_proxy_events_come_though_it_holds_streams_back() {
     server.oracle().set("/k", "before");
     let start = server.oracle().index();
     let proxy = EtcdProxy::to(&server);
-    let client = Client::of(&proxy.endpoint);
-    let watcher = client.watch("/k", &Watch { after_index: start, ..Watch::default() }).expect("a watcher");
-    watcher.next_within(100).expect_err("nothing has happened");
+    let client = client(&proxy.endpoint);
+    let mut watcher = client.keys().watch_with("/k", &WatchOptions::new().after_index(start)).expect("a watcher");
+    watcher.next().timeout(ms(100)).wait().expect_err("nothing has happened");
     for value in ["one", "two", "three"] {
         server.oracle().set("/k", value);
-        assert_eq!(watcher.next_within(PATIENCE_MS).expect("an event").value(), value);
+        assert_eq!(watcher.next().timeout(PATIENCE).wait().expect("an event").value_text(), value);
     }
 }
 
@@ -72,26 +74,26 @@ fn behind_one_address_for_all_members_a_watch_goes_on_when_its_own_freezes() {
     let oracle = Oracle::new(cluster[cluster.leader()].endpoint());
     oracle.set("/behind", "before");
     let start = oracle.index();
-    let client = Client::of(&balancer.endpoint());
-    let options = Watch { after_index: start, idle_timeout_ms: 3000, ..Watch::default() };
-    let watcher = client.watch("/behind", &options).expect("a watcher");
-    let has_the_watch = || {
-        watcher.next_within(100).expect_err("nothing has happened");
+    let client = client(&balancer.endpoint());
+    let options = WatchOptions::new().after_index(start).idle_timeout(ms(3000));
+    let mut watcher = client.keys().watch_with("/behind", &options).expect("a watcher");
+    let mut has_the_watch = || {
+        watcher.next().timeout(ms(100)).wait().expect_err("nothing has happened");
         balancer.last_backend_for("stream=true")
     };
     wait_until("a member has the watch", || has_the_watch().is_some());
     let frozen = has_the_watch().expect("a member");
     cluster[frozen].stop_process();
     let writer = client_from(cluster, (frozen + 1) % 3);
-    wait_until("the others have a leader", || writer.set("/behind", "after").is_ok());
+    wait_until("the others have a leader", || writer.keys().set("/behind", "after").wait().is_ok());
     let event = loop {
         // Some connections lead to the frozen member still.
-        if let Ok(event) = watcher.next_within(PATIENCE_MS) {
+        if let Ok(event) = watcher.next().timeout(PATIENCE).wait() {
             break event;
         }
     };
     cluster[frozen].continue_process();
-    assert_eq!(event.value(), "after");
+    assert_eq!(event.value_text(), "after");
 }
 
 #[test]
@@ -99,8 +101,8 @@ fn a_read_outlasts_a_dying_member_that_still_accepts_a_connection() {
     let server = EtcdServer::builder().start();
     let dying = Relay::to(server.endpoint());
     let balancer = Relay::round_robin(vec![dying.endpoint(), dying.endpoint(), server.endpoint()]);
-    let client = Client::of(&balancer.endpoint());
-    client.kv().put("k", "v").expect("a put");
+    let client = client(&balancer.endpoint());
+    client.kv().put("k", "v").wait().expect("a put");
     dying.block();
-    assert_eq!(client.kv().get("k").expect("a get").value(), "v");
+    assert_eq!(client.kv().get("k").wait().expect("a get").value_text(), "v");
 }

@@ -3,8 +3,8 @@
 use std::thread;
 use std::time::Instant;
 
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Failure};
+use etcd_client::{ApiCode, Error, ErrorKind, Outcome};
+use etcd_test_clients::{config, kinds, ms, starting_at_first};
 use etcd_test_support::relay::Fault;
 use etcd_test_support::transport::skips_over_tls;
 use etcd_test_support::{EtcdCluster, Gate, Oracle, Relay, wait_until};
@@ -20,13 +20,17 @@ fn writes_received(cluster: &EtcdCluster, member: usize) -> u64 {
     writes.map(|line| line.rsplit(' ').next().and_then(|count| count.parse::<u64>().ok()).expect("a count")).sum()
 }
 
-fn assert_undecided(failure: &Failure, endpoint: &str) {
-    let told = (failure.status, failure.http_status, failure.api_code, failure.outcome);
-    assert_eq!(told, (ETCD_ERR_HTTP_STATUS, 500, ETCD_API_RAFT_INTERNAL, ETCD_MAYBE_APPLIED), "{failure:?}");
-    assert_eq!(failure.api_message.as_deref(), Some("Raft Internal Error"));
-    assert!(failure.api_cause.as_deref().is_some_and(|cause| cause.contains("timed out")), "{failure:?}");
-    assert_eq!(failure.endpoint.as_deref(), Some(endpoint));
-    assert_eq!(failure.statuses(), [ETCD_ERR_HTTP_STATUS], "one endpoint was asked, once");
+fn assert_undecided(failure: &Error, endpoint: &str) {
+    let told = (failure.kind(), failure.http_status(), failure.api_code(), failure.outcome());
+    assert_eq!(
+        told,
+        (ErrorKind::HttpStatus, Some(500), Some(ApiCode::RAFT_INTERNAL), Outcome::MaybeApplied),
+        "{failure:?}"
+    );
+    assert_eq!(failure.api_message(), Some("Raft Internal Error"));
+    assert!(failure.api_cause().is_some_and(|cause| cause.contains("timed out")), "{failure:?}");
+    assert_eq!(failure.endpoint(), Some(endpoint));
+    assert_eq!(kinds(failure), [ErrorKind::HttpStatus], "one endpoint was asked, once");
 }
 
 #[test]
@@ -44,16 +48,16 @@ fn a_write_on_which_the_cluster_could_not_decide_is_reported_as_such_and_never_s
     let clients = &relays.each_ref().map(|relay| {
         relay.break_next("/v2/keys/late", Fault::Hold(is_frozen.clone()));
         let endpoints = [relay.endpoint(), cluster[followers[1]].endpoint()];
-        Client::starting_at_first(|| Config::new(&endpoints).request_timeout_ms(15_000), &endpoints[0])
+        starting_at_first(&config(&endpoints).request_timeout(ms(15_000)), &endpoints[0])
     });
     let received = || followers.iter().map(|follower| writes_received(cluster, *follower)).sum::<u64>();
     let before = received();
 
     let started = Instant::now();
     let results = thread::scope(|scope| {
-        let set = scope.spawn(|| clients[0].set("/late", "old"));
-        let create = scope.spawn(|| clients[1].create("/late-created", "one"));
-        let in_order = scope.spawn(|| clients[2].create_in_order("/late-queue", "one", None));
+        let set = scope.spawn(|| clients[0].keys().set("/late", "old").wait());
+        let create = scope.spawn(|| clients[1].keys().create("/late-created", "one").wait());
+        let in_order = scope.spawn(|| clients[2].keys().create_in_order("/late-queue", "one").wait());
         wait_until("the writes are under way", || relays.iter().all(Relay::has_struck));
         cluster[leader].stop_process();
         is_frozen.open();
@@ -65,8 +69,8 @@ fn a_write_on_which_the_cluster_could_not_decide_is_reported_as_such_and_never_s
     assert!(started.elapsed().as_secs() >= 5, "etcd itself gave up, after {:?}", started.elapsed());
     assert_eq!(received() - before, 3, "each write reached the cluster once");
 
-    // A newer write is acknowledged; what was undecided may come after it all the same, so MAYBE is the truth.
-    clients[0].set("/late", "new").expect("the others have a new leader");
+    // A newer write is acknowledged; what was undecided may come after it all the same, so `MaybeApplied` is the truth.
+    clients[0].keys().set("/late", "new").wait().expect("the others have a new leader");
     cluster[leader].continue_process();
     cluster.wait_healthy();
     let oracle = Oracle::new(cluster[leader].endpoint());

@@ -5,11 +5,12 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread;
 
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Failure, Set};
+use etcd_client::keys::SetOptions;
+use etcd_client::{ApiCode, Client, Error, Outcome};
+use etcd_test_clients::{ValueText, client_of_all};
 use etcd_test_support::{EtcdCluster, Oracle, wait_until};
 
-use super::faults::{QUORUM, cluster};
+use super::faults::{cluster, quorum};
 use crate::without_v2::is_v3;
 
 const WRITERS: usize = 3;
@@ -24,7 +25,7 @@ struct Written {
     acknowledged: u64,
     /// Reads that gave an older number than the last acknowledged one: (acknowledged, read).
     stale: Vec<(u64, u64)>,
-    failures: Vec<Failure>,
+    failures: Vec<Error>,
     /// What a member said at the end, through the quorum.
     at_the_end: Option<String>,
 }
@@ -33,14 +34,14 @@ struct Written {
 #[derive(Debug, Default)]
 struct OneShots {
     acknowledged: Vec<String>,
-    failed: Vec<(String, Failure)>,
+    failed: Vec<(String, Error)>,
 }
 
 #[derive(Debug, Default)]
 struct Report {
     written: Vec<Written>,
     reads: usize,
-    failed_reads: Vec<Failure>,
+    failed_reads: Vec<Error>,
     created: OneShots,
     /// How often each value was in the directory at the end.
     entries: BTreeMap<String, usize>,
@@ -64,11 +65,11 @@ impl Drop for StopWhenDropped<'_> {
 }
 
 fn run(cluster: &EtcdCluster) -> Report {
-    let (client, stop) = (Client::of_all(&cluster.endpoints()), AtomicBool::new(false));
+    let (client, stop) = (client_of_all(&cluster.endpoints()), AtomicBool::new(false));
     let progress: [AtomicUsize; WRITERS] = Default::default();
     let (client, stop, progress) = (&client, &stop, &progress);
     for name in ["/load-counter"].into_iter().map(String::from).chain((0..WRITERS).map(key)) {
-        client.set(&name, "0").expect("before the faults");
+        client.keys().set(&name, "0").wait().expect("before the faults");
     }
     let mut report = thread::scope(|scope| {
         let writers: Vec<_> = (0..WRITERS)
@@ -140,14 +141,14 @@ fn write(client: &Client, key: &str, stop: &AtomicBool, progress: &AtomicUsize) 
     let mut written = Written::default();
     while !stop.load(Ordering::Relaxed) {
         written.attempted += 1;
-        match client.set(key, &written.attempted.to_string()) {
+        match client.keys().set(key, written.attempted.to_string()).wait() {
             Ok(_) => {
                 written.acknowledged = written.attempted;
                 progress.fetch_add(1, Ordering::Relaxed);
             }
             Err(failure) => written.failures.push(failure),
         }
-        match client.get_with(None, key, &QUORUM).map(|got| got.value().parse().expect("a number")) {
+        match client.keys().get_with(key, &quorum()).wait().map(|got| got.value_text().parse().expect("a number")) {
             Ok(seen) if seen < written.acknowledged => written.stale.push((written.acknowledged, seen)),
             Ok(_) => (),
             Err(failure) => written.failures.push(failure),
@@ -156,11 +157,11 @@ fn write(client: &Client, key: &str, stop: &AtomicBool, progress: &AtomicUsize) 
     written
 }
 
-fn read(client: &Client, stop: &AtomicBool) -> (usize, Vec<Failure>) {
+fn read(client: &Client, stop: &AtomicBool) -> (usize, Vec<Error>) {
     let (mut reads, mut failures) = (0, Vec::new());
     while !stop.load(Ordering::Relaxed) {
         reads += 1;
-        failures.extend(client.get(&key(reads % WRITERS)).err());
+        failures.extend(client.keys().get(&key(reads % WRITERS)).wait().err());
     }
     (reads, failures)
 }
@@ -168,7 +169,7 @@ fn read(client: &Client, stop: &AtomicBool) -> (usize, Vec<Failure>) {
 fn create(client: &Client, creator: usize, stop: &AtomicBool) -> OneShots {
     let mut created = OneShots::default();
     for value in (0..).map(|number| format!("{creator}-{number}")).take_while(|_| !stop.load(Ordering::Relaxed)) {
-        match client.create_in_order("/load-queue", &value, None) {
+        match client.keys().create_in_order("/load-queue", &value).wait() {
             Ok(_) => created.acknowledged.push(value),
             Err(failure) => created.failed.push((value, failure)),
         }
@@ -180,14 +181,14 @@ fn create(client: &Client, creator: usize, stop: &AtomicBool) -> OneShots {
 fn swap(client: &Client, stop: &AtomicBool) -> OneShots {
     let mut swapped = OneShots::default();
     while !stop.load(Ordering::Relaxed) {
-        let Ok(current) = client.get_with(None, "/load-counter", &QUORUM) else { continue };
-        let node = current.node.expect("a node");
-        let next = (node.value.parse::<u64>().expect("a number") + 1).to_string();
-        match client.set_with(None, "/load-counter", &next, &Set { prev_index: node.modified_index, ..Set::default() })
-        {
+        let Ok(current) = client.keys().get_with("/load-counter", &quorum()).wait() else { continue };
+        let node = current.node().expect("a node");
+        let next = (current.value_text().parse::<u64>().expect("a number") + 1).to_string();
+        let unchanged = SetOptions::new().prev_index(node.modified_index());
+        match client.keys().set_with("/load-counter", &next, &unchanged).wait() {
             Ok(_) => swapped.acknowledged.push(next),
             // A swap of this thread that was undecided came in between.
-            Err(failure) if failure.api_code == ETCD_API_COMPARE_FAILED => (),
+            Err(failure) if failure.api_code() == Some(ApiCode::COMPARE_FAILED) => (),
             Err(failure) => swapped.failed.push((next, failure)),
         }
     }
@@ -210,12 +211,12 @@ fn no_acknowledged_write_is_lost_when_members_are_killed() {
 #[test]
 fn while_a_majority_lives_no_get_fails_and_over_v2_only_a_set_in_flight() {
     for (number, written) in report().written.iter().enumerate() {
-        let is_excused = |failure: &&Failure| !is_v3() && failure.outcome == ETCD_MAYBE_APPLIED;
+        let is_excused = |failure: &&Error| !is_v3() && failure.outcome() == Outcome::MaybeApplied;
         let unexcused: Vec<_> = written.failures.iter().filter(|failure| !is_excused(failure)).collect();
         assert!(unexcused.is_empty(), "writer {number} of {} sets: {unexcused:?}", written.attempted);
     }
     assert!(report().reads > ENOUGH);
-    assert_eq!(report().failed_reads, [], "of {} reads", report().reads);
+    assert!(report().failed_reads.is_empty(), "of {} reads: {:?}", report().reads, report().failed_reads);
 }
 
 #[test]
@@ -226,7 +227,7 @@ fn an_in_order_create_happens_once_or_says_that_it_may_have_happened() {
         assert_eq!(entries.get(value), Some(&1), "{value} was acknowledged");
     }
     for (value, failure) in &created.failed {
-        assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED, "{value} could have been sent elsewhere: {failure:?}");
+        assert_eq!(failure.outcome(), Outcome::MaybeApplied, "{value} could have been sent elsewhere: {failure:?}");
         let count = entries.get(value).copied().unwrap_or(0);
         assert!(count <= 1, "{value} is there {count} times: {failure:?}");
     }
@@ -239,7 +240,7 @@ fn a_compare_and_swap_happens_once_or_says_that_it_may_have_happened() {
     let Report { swapped, counter, .. } = report();
     assert!(swapped.acknowledged.len() > ENOUGH, "a running load");
     for (value, failure) in &swapped.failed {
-        assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED, "{value} could have been sent elsewhere: {failure:?}");
+        assert_eq!(failure.outcome(), Outcome::MaybeApplied, "{value} could have been sent elsewhere: {failure:?}");
     }
     let acknowledged = swapped.acknowledged.len() as u64;
     let possible = acknowledged..=acknowledged + swapped.failed.len() as u64;

@@ -1,7 +1,8 @@
 //! The members API of real clusters.
 
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Context, Failure, Member};
+use etcd_client::admin::Member;
+use etcd_client::{Error, ErrorKind, Outcome};
+use etcd_test_clients::{client, client_of_all, kinds, ms};
 use etcd_test_support::{EtcdCluster, Oracle, RefusedEndpoint, refused_endpoint, wait_for, wait_until};
 
 use crate::without_v2;
@@ -22,8 +23,8 @@ fn nowhere() -> (RefusedEndpoint, String) {
 fn the_list_and_the_leader_are_those_of_the_cluster() {
     for count in [1, 3] {
         let cluster = EtcdCluster::start(count);
-        let client = Client::of_all(&cluster.endpoints());
-        let members = client.members_list(None).expect("a list");
+        let client = client_of_all(&cluster.endpoints());
+        let members = client.members().list().wait().expect("a list");
         assert_eq!(members.len(), count);
         for server in cluster.members() {
             let member = member_of(&members, server.name());
@@ -32,9 +33,9 @@ fn the_list_and_the_leader_are_those_of_the_cluster() {
         }
         let told = Oracle::new(cluster[0].endpoint()).get("/v2/members").json();
         let id = told["members"][0]["id"].as_str().expect("an id").to_owned();
-        assert!(members.iter().any(|member| member.id == id));
+        assert!(members.iter().any(|member| format!("{:x}", member.id) == id));
         let leader = cluster[cluster.leader()].name().to_owned();
-        assert_eq!(&client.members_leader(None).expect("a leader"), member_of(&members, &leader));
+        assert_eq!(&client.members().leader().wait().expect("a leader"), member_of(&members, &leader));
     }
 }
 
@@ -43,19 +44,22 @@ fn the_list_and_the_leader_are_those_of_the_cluster() {
 #[test]
 fn a_member_is_added_updated_and_removed() {
     let cluster = EtcdCluster::start(3);
-    let client = Client::of_all(&cluster.endpoints());
+    let client = client_of_all(&cluster.endpoints());
     let ((_first, first), (_second, second)) = (nowhere(), nowhere());
-    let taken = member_of(&client.members_list(None).expect("a list"), cluster[0].name()).peer_urls[0].clone();
-    let assert_conflict = |failure: Failure| {
-        assert_eq!((failure.status, failure.http_status, failure.outcome), (ETCD_ERR_MEMBERS, 409, ETCD_NOT_APPLIED));
-        assert_eq!(failure.api_message.as_deref(), Some("membership: peerURL exists"));
+    let taken = member_of(&client.members().list().wait().expect("a list"), cluster[0].name()).peer_urls[0].clone();
+    let assert_conflict = |failure: Error| {
+        assert_eq!(
+            (failure.kind(), failure.http_status(), failure.outcome()),
+            (ErrorKind::Members, Some(409), Outcome::NotApplied)
+        );
+        assert_eq!(failure.api_message(), Some("membership: peerURL exists"));
     };
     // etcd answers 500 to a change of members until the connections between them are five seconds old, and nothing at all to one
     // that a change of leader has swallowed.
-    let refusal = || client.members_add(None, &taken).err().filter(|failure| failure.http_status == 409);
+    let refusal = || client.members().add([&taken]).wait().err().filter(|failure| failure.http_status() == Some(409));
     assert_conflict(wait_for("the cluster takes changes", refusal));
     let listed = |is_it: &dyn Fn(&Member) -> bool| {
-        let members = client.members_list(None).expect("a list");
+        let members = client.members().list().wait().expect("a list");
         members.into_iter().find(is_it)
     };
     // Old etcd can drop a member change that directly follows another, so a write comes between them.
@@ -64,30 +68,30 @@ fn a_member_is_added_updated_and_removed() {
         &client
     };
     let adding =
-        || settled().members_add(None, &first).ok().or_else(|| listed(&|member| member.peer_urls == [&*first]));
+        || settled().members().add([&first]).wait().ok().or_else(|| listed(&|member| member.peer_urls == [&*first]));
     let added = wait_for("it is added", adding);
     assert_eq!((&*added.name, added.client_urls.len(), &added.peer_urls), ("", 0, &vec![first.clone()]));
-    let listed = |id: &str| listed(&|member| member.id == id);
-    wait_until("the new member is listed", || listed(&added.id).as_ref() == Some(&added));
+    let listed = |id: u64| listed(&|member| member.id == id);
+    wait_until("the new member is listed", || listed(added.id).as_ref() == Some(&added));
 
-    settled().members_update(None, &added.id, &[&second]).expect("updated");
+    settled().members().update(added.id, [&second]).wait().expect("updated");
     wait_until("its new URL is listed", || {
-        listed(&added.id).is_some_and(|member| member.peer_urls == [second.as_str()])
+        listed(added.id).is_some_and(|member| member.peer_urls == [second.as_str()])
     });
-    assert_conflict(settled().members_update(None, &added.id, &[&taken]).expect_err("taken"));
+    assert_conflict(settled().members().update(added.id, [&taken]).wait().expect_err("taken"));
 
-    settled().members_remove(None, &added.id).expect("removed");
-    wait_until("it is gone", || listed(&added.id).is_none());
-    let mut strangers = vec!["abc", "no-such-id", "leader"];
+    settled().members().remove(added.id).wait().expect("removed");
+    wait_until("it is gone", || listed(added.id).is_none());
+    let mut strangers = vec![0xabc];
     match without_v2::remembers_removed_members() {
-        true => settled().members_remove(None, &added.id).expect("410 is a success"),
-        false => strangers.push(&added.id),
+        true => settled().members().remove(added.id).wait().expect("410 is a success"),
+        false => strangers.push(added.id),
     }
     for id in strangers {
-        let results = [settled().members_remove(None, id), settled().members_update(None, id, &[&second])];
-        for failure in results.map(|result| result.expect_err(id)) {
-            assert_eq!((failure.status, failure.http_status), (ETCD_ERR_MEMBERS, 404), "{failure:?}");
-            assert_eq!(failure.api_message, Some(format!("No such member: {id}")));
+        let results = [settled().members().remove(id).wait(), settled().members().update(id, [&second]).wait()];
+        for failure in results.map(|result| result.expect_err("no such member")) {
+            assert_eq!((failure.kind(), failure.http_status()), (ErrorKind::Members, Some(404)), "{failure:?}");
+            assert_eq!(failure.api_message(), Some(format!("No such member: {id:x}").as_str()));
         }
     }
 }
@@ -96,34 +100,36 @@ fn a_member_is_added_updated_and_removed() {
 #[test]
 fn a_change_that_would_cost_the_quorum_is_not_made() {
     let cluster = EtcdCluster::start(3);
-    let client = Client::of(&cluster[0].endpoint());
-    let members = client.members_list(None).expect("a list");
+    let client = client(&cluster[0].endpoint());
+    let members = client.members().list().wait().expect("a list");
     let (_port, url) = nowhere();
     cluster[2].kill();
     for result in [
-        client.members_add(None, &url).map(drop),
-        client.members_remove(None, &member_of(&members, cluster[1].name()).id),
+        client.members().add([&url]).wait().map(drop),
+        client.members().remove(member_of(&members, cluster[1].name()).id).wait(),
     ] {
         let failure = result.expect_err("two of three are too few");
-        assert!(failure.http_status >= 500 && failure.message.contains(&cluster[0].endpoint()), "{failure:?}");
+        assert!(
+            failure.http_status() >= Some(500) && failure.to_string().contains(&cluster[0].endpoint()),
+            "{failure:?}"
+        );
     }
-    assert_eq!(client.members_list(None).expect("a list").len(), 3);
+    assert_eq!(client.members().list().wait().expect("a list").len(), 3);
 }
 
 #[test]
 fn without_a_quorum_there_is_no_leader_and_the_error_says_so() {
     let cluster = EtcdCluster::start(3);
-    let client = Client::of(&cluster[0].endpoint());
+    let client = client(&cluster[0].endpoint());
     // A login needs the quorum.
-    client.members_leader(None).expect("a leader");
+    client.members().leader().wait().expect("a leader");
     cluster[1].kill();
     cluster[2].kill();
-    let failure = wait_for("the leader is lost", || client.members_leader(None).err());
-    assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_NO_LEADER]), "{failure:?}");
-    assert!(failure.message.contains("has no leader"), "{}", failure.message);
-    for timeout_ms in [None, Some(900)] {
-        let context = timeout_ms.map(Context::with_timeout_ms);
-        assert_eq!(client.members_list(context.as_ref()).expect("the list is known all the same").len(), 3);
+    let failure = wait_for("the leader is lost", || client.members().leader().wait().err());
+    assert_eq!((failure.kind(), kinds(&failure)), (ErrorKind::Cluster, vec![ErrorKind::NoLeader]), "{failure:?}");
+    assert!(failure.to_string().contains("has no leader"), "{failure}");
+    for list in [client.members().list(), client.members().list().timeout(ms(900))] {
+        assert_eq!(list.wait().expect("the list is known all the same").len(), 3);
     }
 }
 
@@ -134,14 +140,15 @@ mod slow {
     fn a_leader_that_is_removed_is_followed_by_another() {
         let cluster = EtcdCluster::start(3);
         let survivors = cluster.followers();
-        let client = Client::of_all(&survivors.iter().map(|&number| cluster[number].endpoint()).collect::<Vec<_>>());
-        let leader = client.members_leader(None).expect("a leader");
+        let client = client_of_all(&survivors.iter().map(|&number| cluster[number].endpoint()).collect::<Vec<_>>());
+        let leader = client.members().leader().wait().expect("a leader");
         // The answer may get lost with the leader; that it is gone is what counts.
         wait_until("the leader is removed", || {
-            let _ = client.members_remove(None, &leader.id);
-            client.members_list(None).is_ok_and(|members| members.iter().all(|member| member.id != leader.id))
+            let _ = client.members().remove(leader.id).wait();
+            client.members().list().wait().is_ok_and(|members| members.iter().all(|member| member.id != leader.id))
         });
-        let next = wait_for("another leader", || client.members_leader(None).ok().filter(|next| next.id != leader.id));
+        let next =
+            wait_for("another leader", || client.members().leader().wait().ok().filter(|next| next.id != leader.id));
         assert!(survivors.iter().any(|&number| cluster[number].name() == next.name), "{next:?}");
     }
 }

@@ -6,8 +6,9 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread;
 use std::time::Duration;
 
-use etcd_test_harness::capi::keys::response::*;
-use etcd_test_harness::{Client, Delete, Failure, Get, Node, Response, Set, Watch, Watcher};
+use etcd_client::keys::{Action, DeleteOptions, GetOptions, Node, Response, SetOptions, WatchOptions, Watcher};
+use etcd_client::{Client, Error};
+use etcd_test_clients::{ValueText, client_of_all, ms, text};
 use etcd_test_support::{EtcdCluster, Oracle, stage, transport, wait_until};
 
 use super::faults::cluster;
@@ -16,7 +17,7 @@ use super::load::{StopWhenDropped, kill_members_one_by_one};
 const WRITERS: usize = 3;
 /// How far the reader may be behind before the writers wait for it; the history holds 1000 events.
 const NEAR: usize = 300;
-const PATIENCE_MS: i64 = 30_000;
+const PATIENCE: Duration = Duration::from_secs(30);
 
 /// Every value of a tree, with the index of its last change.
 type Values = BTreeMap<String, (String, u64)>;
@@ -34,27 +35,27 @@ fn write(
         before_each(progress.load(Ordering::Relaxed));
         let (key, value) = (format!("{dir}/sub-{}/{}", number % 2, number % 5), number.to_string());
         let written = match number % 12 {
-            5 => client.set_with(None, &key, &value, &Set { ttl_ms: Some(1000), ..Set::default() }),
-            7 => client.delete(&key),
-            8 => client.create(&key, &value),
-            9 => client.update(&key, &value),
+            5 => client.keys().set_with(&key, &value, &SetOptions::new().ttl(ms(1000))).wait(),
+            7 => client.keys().delete(&key).wait(),
+            8 => client.keys().create(&key, &value).wait(),
+            9 => client.keys().update(&key, &value).wait(),
             10 => swap(client, &key, &value),
             11 if number % 36 == 11 => {
-                client.delete_with(None, &format!("{dir}/sub-1"), &Delete { recursive: true, ..Delete::default() })
+                client.keys().delete_with(&format!("{dir}/sub-1"), &DeleteOptions::new().recursive(true)).wait()
             }
-            _ => client.set(&key, &value),
+            _ => client.keys().set(&key, &value).wait(),
         };
         if let Ok(written) = written {
-            acknowledged.push(written.node.expect("a node").modified_index);
+            acknowledged.push(written.node().expect("a node").modified_index());
             progress.fetch_add(1, Ordering::Relaxed);
         }
     }
     acknowledged
 }
 
-fn swap(client: &Client, key: &str, value: &str) -> Result<Response, Failure> {
-    let prev_index = client.get(key)?.node.expect("a node").modified_index;
-    client.set_with(None, key, value, &Set { prev_index, ..Set::default() })
+fn swap(client: &Client, key: &str, value: &str) -> Result<Response, Error> {
+    let prev_index = client.keys().get(key).wait()?.node().expect("a node").modified_index();
+    client.keys().set_with(key, value, &SetOptions::new().prev_index(prev_index)).wait()
 }
 
 /// All members healthy again, and nothing left that will expire by itself. (A key that is overdue has no "ttl".)
@@ -66,17 +67,18 @@ fn settle(cluster: &EtcdCluster, prefix: &str) {
     });
 }
 
-fn values_below(node: &Node, values: &mut Values) {
-    if !node.is_dir {
-        values.insert(node.key.clone(), (node.value.clone(), node.modified_index));
+fn values_below(node: Node<'_>, values: &mut Values) {
+    if !node.is_dir() {
+        values.insert(text(node.key()), (text(node.value()), node.modified_index()));
     }
-    node.children.iter().for_each(|child| values_below(child, values));
+    node.children().for_each(|child| values_below(child, values));
 }
 
 fn values_of(client: &Client, prefix: &str) -> Values {
-    let everything = Get { recursive: true, sort: true, quorum: true, no_ttls: false };
+    let everything = GetOptions::new().recursive(true).sort(true).quorum(true);
     let mut values = Values::new();
-    values_below(&client.get_with(None, prefix, &everything).expect("get").node.expect("a node"), &mut values);
+    let response = client.keys().get_with(prefix, &everything).wait().expect("get");
+    values_below(response.node().expect("a node"), &mut values);
     values
 }
 
@@ -108,38 +110,41 @@ struct Mirror {
 
 impl Mirror {
     fn apply(&mut self, event: &Response) {
-        let node = event.node.as_ref().expect("a node");
-        if self.indexes.last().is_some_and(|last| *last >= node.modified_index) {
+        let node = event.node().expect("a node");
+        if self.indexes.last().is_some_and(|last| *last >= node.modified_index()) {
             self.surprises.push(format!("not in order after {:?}: {event:?}", self.indexes.last()));
         }
-        self.indexes.push(node.modified_index);
-        let before = event.prev_node.as_ref().filter(|node| !node.is_dir);
-        let known = self.values.get(&node.key);
-        if known != before.map(|node| (node.value.clone(), node.modified_index)).as_ref() {
+        self.indexes.push(node.modified_index());
+        let before = event.prev_node().filter(|node| !node.is_dir());
+        let known = self.values.get(&text(node.key()));
+        if known != before.map(|node| (text(node.value()), node.modified_index())).as_ref() {
             self.surprises.push(format!("{known:?} was known before {event:?}"));
         }
-        match event.action_number {
-            ETCD_ACTION_DELETE | ETCD_ACTION_COMPARE_AND_DELETE | ETCD_ACTION_EXPIRE => {
-                let below = format!("{}/", node.key);
-                self.values.retain(|key, _| *key != node.key && !key.starts_with(&below));
+        match event.action() {
+            Action::Delete | Action::CompareAndDelete | Action::Expire => {
+                let removed = text(node.key());
+                let below = format!("{removed}/");
+                self.values.retain(|key, _| *key != removed && !key.starts_with(&below));
             }
-            _ if node.is_dir => {}
+            _ if node.is_dir() => {}
             _ => {
-                self.values.insert(node.key.clone(), (node.value.clone(), node.modified_index));
+                self.values.insert(text(node.key()), (text(node.value()), node.modified_index()));
             }
         }
     }
 }
 
 /// Follows the tree until `prefix/end` is set; what is not an event is a surprise.
-fn mirror(watcher: &Watcher, start: Values, end: &str, seen: &AtomicUsize) -> Mirror {
+fn mirror(watcher: &mut Watcher, start: Values, end: &str, seen: &AtomicUsize) -> Mirror {
     let mut mirror = Mirror { values: start, ..Mirror::default() };
     while !mirror.values.contains_key(end) {
-        match watcher.next_within(PATIENCE_MS) {
-            Ok(event) if event.action_number == ETCD_ACTION_RESYNC => {
-                mirror.surprises.push(format!("a resync at {}", event.index));
+        match watcher.next().timeout(PATIENCE).wait() {
+            Ok(event) if event.action() == Action::Resync => {
+                mirror.surprises.push(format!("a resync at {}", event.index()));
                 mirror.values.clear();
-                event.node.iter().for_each(|node| values_below(node, &mut mirror.values));
+                if let Some(node) = event.node() {
+                    values_below(node, &mut mirror.values);
+                }
             }
             Ok(event) => mirror.apply(&event),
             Err(failure) => mirror.surprises.push(format!("{failure:?}")),
@@ -154,14 +159,14 @@ fn mirror(watcher: &Watcher, start: Values, end: &str, seen: &AtomicUsize) -> Mi
 fn a_watch_of_a_tree_loses_nothing_while_every_member_is_restarted() {
     let guard = cluster();
     let cluster = guard.as_ref().expect("a cluster");
-    let client = Client::of_all(&cluster.endpoints());
+    let client = client_of_all(&cluster.endpoints());
     let prefix = "/mirror-tree";
-    let start = client.set(&format!("{prefix}/start"), "").expect("set").index;
-    client.set(&format!("{prefix}/quiet"), "first").expect("set");
-    let recursive = Watch { after_index: start - 1, recursive: true, resync: true, ..Watch::default() };
-    let tree = client.watch(prefix, &recursive).expect("a watcher");
-    let quiet = client.watch(&format!("{prefix}/quiet"), &Watch { after_index: start, ..Watch::default() });
-    let quiet = quiet.expect("a watcher");
+    let start = client.keys().set(&format!("{prefix}/start"), "").wait().expect("set").index();
+    client.keys().set(&format!("{prefix}/quiet"), "first").wait().expect("set");
+    let recursive = WatchOptions::new().after_index(start - 1).recursive(true).resync(true);
+    let mut tree = client.keys().watch_with(prefix, &recursive).expect("a watcher");
+    let quiet = client.keys().watch_with(&format!("{prefix}/quiet"), &WatchOptions::new().after_index(start));
+    let mut quiet = quiet.expect("a watcher");
 
     let seen = AtomicUsize::new(0);
     let near = |written| {
@@ -171,12 +176,12 @@ fn a_watch_of_a_tree_loses_nothing_while_every_member_is_restarted() {
     };
     let end = format!("{prefix}/end");
     let (mirrored, acknowledged) = thread::scope(|scope| {
-        let reader = scope.spawn(|| mirror(&tree, Values::new(), &end, &seen));
-        assert_eq!(quiet.next_within(PATIENCE_MS).expect("an event").value(), "first");
+        let reader = scope.spawn(|| mirror(&mut tree, Values::new(), &end, &seen));
+        assert_eq!(quiet.next().timeout(PATIENCE).wait().expect("an event").value_text(), "first");
         let acknowledged = under_load(cluster, &client, prefix, near);
-        client.set(&format!("{prefix}/quiet"), "second").expect("set");
+        client.keys().set(&format!("{prefix}/quiet"), "second").wait().expect("set");
         settle(cluster, prefix);
-        client.set(&end, "").expect("set");
+        client.keys().set(&end, "").wait().expect("set");
         (reader.join().expect("no panic"), acknowledged)
     });
 
@@ -184,14 +189,18 @@ fn a_watch_of_a_tree_loses_nothing_while_every_member_is_restarted() {
     assert_eq!(mirrored.values, values_of(&client, prefix));
     let lost: Vec<_> = acknowledged.iter().filter(|index| mirrored.indexes.binary_search(index).is_err()).collect();
     assert!(lost.is_empty(), "lost of {} acknowledged writes: {lost:?}", acknowledged.len());
-    assert_eq!(quiet.next_within(PATIENCE_MS).expect("an event").value(), "second", "a quiet watch beside the load");
+    assert_eq!(
+        quiet.next().timeout(PATIENCE).wait().expect("an event").value_text(),
+        "second",
+        "a quiet watch beside the load"
+    );
 }
 
 #[test]
 fn the_example_mirror_stays_identical_while_every_member_is_restarted() {
     let guard = cluster();
     let cluster = guard.as_ref().expect("a cluster");
-    let client = Client::of_all(&cluster.endpoints());
+    let client = client_of_all(&cluster.endpoints());
     let prefix = "/mirror-example";
     let program = stage::compile_c("examples-c/mirror.c", &["-pthread"]);
     let (environment, limit) = (transport::environment(&cluster.endpoints()), Duration::from_secs(150));
@@ -202,7 +211,7 @@ fn the_example_mirror_stays_identical_while_every_member_is_restarted() {
         // About as fast as a program writes that does something else as well.
         under_load(cluster, &client, prefix, |_| thread::sleep(Duration::from_millis(5)));
         settle(cluster, prefix);
-        client.set(&format!("{prefix}/end"), "").expect("set");
+        client.keys().set(&format!("{prefix}/end"), "").wait().expect("set");
         mirror.join().expect("no panic")
     });
 

@@ -2,10 +2,8 @@
 
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
-use etcd_test_harness::capi::client::log::ETCD_LOG_WARN;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Failure, Journal, KvGet, Watch, skips_with_futures};
+use etcd_client::{ApiCode, Client, Config, Error, ErrorKind, LogLevel, Outcome, Protocol};
+use etcd_test_clients::{Journal, PATIENT, client, client_of_all, config};
 use etcd_test_support::etcd_program::skips_without;
 use etcd_test_support::{EtcdCluster, EtcdServer, Place, Relay, Reply, ScriptedServer, wait_until};
 
@@ -17,24 +15,24 @@ fn take_v2_from(cluster: &EtcdCluster, member: usize) {
 }
 
 #[track_caller]
-fn assert_names_both_protocols(failure: &Failure) {
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API_NOT_SERVED, ETCD_NOT_APPLIED), "{failure:?}");
-    for words in ["a v2 store that is in use", "etcd_config_set_protocol", "choose v2", "choose v3"] {
-        assert!(failure.message.contains(words), "{failure:?}");
+fn assert_names_both_protocols(failure: &Error) {
+    assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::ApiNotServed, Outcome::NotApplied), "{failure:?}");
+    for words in ["a v2 store that is in use", "Config::protocol", "choose v2", "choose v3"] {
+        assert!(failure.to_string().contains(words), "{failure:?}");
     }
 }
 
 /// The warnings of a client that chooses v3 at its first call.
 fn warnings_of(config: Config, first_call: impl FnOnce(&Client)) -> Vec<String> {
     let journal = Journal::new();
-    let client = journal.on(config, ETCD_LOG_WARN).build();
+    let client = Client::new(journal.on(config, LogLevel::Warn)).expect("a client");
     first_call(&client);
-    assert_eq!(client.protocol(), ETCD_PROTOCOL_V3);
-    journal.texts(ETCD_LOG_WARN)
+    assert_eq!(client.protocol(), Protocol::V3);
+    journal.texts(LogLevel::Warn)
 }
 
 fn set(client: &Client) {
-    client.set("/k", "v").expect("a set over v3");
+    client.keys().set("/k", "v").wait().expect("a set over v3");
 }
 
 #[test]
@@ -44,32 +42,38 @@ fn a_client_does_not_choose_v3_beside_a_v2_store_that_is_in_use() {
     }
     let cluster = EtcdCluster::start(3);
     take_v2_from(&cluster, 0);
-    let config = || Config::new(&[cluster[0].endpoint()]);
+    let config = || config(&[cluster[0].endpoint()]);
     let warnings = warnings_of(config(), set);
     assert!(matches!(&warnings[..], [line] if line.contains("serves a v2 store that shows no keys")), "{warnings:?}");
 
-    let holder = Client::of(&cluster[1].endpoint());
+    let holder = client(&cluster[1].endpoint());
     // The longer value makes the listing too large to be read.
     for value in ["first".to_owned(), "x".repeat(10_000)] {
-        holder.set("/leader", &value).expect("a set over v2");
-        let client = config().build();
-        assert_names_both_protocols(&client.create("/leader", "second").expect_err("two leaders"));
-        assert_names_both_protocols(&client.get("/leader").expect_err("another store"));
-        assert_names_both_protocols(&client.auth().status().expect_err("other users"));
-        let watcher = client.watch("/leader", &Watch::default()).expect("a watcher");
-        assert_names_both_protocols(&watcher.next().expect_err("another store"));
-        assert_eq!(client.protocol(), ETCD_PROTOCOL_AUTO);
+        holder.keys().set("/leader", &value).wait().expect("a set over v2");
+        let client = Client::new(config()).expect("a client");
+        assert_names_both_protocols(&client.keys().create("/leader", "second").wait().expect_err("two leaders"));
+        assert_names_both_protocols(&client.keys().get("/leader").wait().expect_err("another store"));
+        assert_names_both_protocols(&client.auth().is_enabled().wait().expect_err("other users"));
+        let mut watcher = client.keys().watch("/leader").expect("a watcher");
+        assert_names_both_protocols(&watcher.next().wait().expect_err("another store"));
+        assert_eq!(client.protocol(), Protocol::Auto);
     }
 
-    let client = config().build();
-    assert_eq!(client.members_list(None).expect("the members are the same over both").len(), 3);
-    client.kv().put("native", "v").expect("a native call names its store");
-    client.sync().expect("a sync");
-    assert_eq!(client.create("/leader", "second").expect_err("it is taken").api_code, 105);
-    assert_eq!(client.protocol(), ETCD_PROTOCOL_V2);
+    let client = Client::new(config()).expect("a client");
+    assert_eq!(client.members().list().wait().expect("the members are the same over both").len(), 3);
+    client.kv().put("native", "v").wait().expect("a native call names its store");
+    client.sync().wait().expect("a sync");
+    assert_eq!(
+        client.keys().create("/leader", "second").wait().expect_err("it is taken").api_code(),
+        Some(ApiCode::NODE_EXIST)
+    );
+    assert_eq!(client.protocol(), Protocol::V2);
 
-    let told = config().protocol(ETCD_PROTOCOL_V3);
-    assert_eq!(warnings_of(told, |client| drop(client.create("/leader", "own").expect("a new key"))), [""; 0]);
+    let told = config().protocol(Protocol::V3);
+    assert_eq!(
+        warnings_of(told, |client| drop(client.keys().create("/leader", "own").wait().expect("a new key"))),
+        [""; 0]
+    );
 }
 
 #[test]
@@ -78,25 +82,27 @@ fn a_crowd_of_calls_asks_once_and_a_store_that_was_seen_counts_while_its_member_
         return;
     }
     let cluster = EtcdCluster::start(2);
-    Client::of(&cluster[1].endpoint()).set("/leader", "first").expect("a set over v2");
+    client(&cluster[1].endpoint()).keys().set("/leader", "first").wait().expect("a set over v2");
     let relay = Relay::to(cluster[1].endpoint());
     cluster[1].start_again_with(&[&format!("--advertise-client-urls={}", relay.endpoint())]);
     take_v2_from(&cluster, 0);
 
-    let client = Config::new(&[cluster[0].endpoint()]).patient().build();
-    let gets: Vec<_> = (0..100).map(|_| client.get_async("/leader")).collect();
-    gets.iter().for_each(|get| assert_names_both_protocols(&get.finish().expect_err("another store")));
+    let client = Client::new(config(&[cluster[0].endpoint()]).request_timeout(PATIENT)).expect("a client");
+    let gets: Vec<_> = (0..100).map(|_| client.keys().get("/leader").start()).collect();
+    for get in gets {
+        assert_names_both_protocols(&get.wait().expect_err("another store"));
+    }
     let questions = String::from_utf8_lossy(&relay.sent()).matches("GET /v2/keys/").count();
     assert!((1..20).contains(&questions), "{questions}");
 
     relay.block();
     let began = Instant::now();
     while began.elapsed() < Duration::from_millis(1500) {
-        assert_names_both_protocols(&client.create("/leader", "second").expect_err("the store was seen"));
+        assert_names_both_protocols(&client.keys().create("/leader", "second").wait().expect_err("the store was seen"));
     }
 
     take_v2_from(&cluster, 1);
-    wait_until("the member has said that it serves v2 no more", || client.set("/k", "v").is_ok());
+    wait_until("the member has said that it serves v2 no more", || client.keys().set("/k", "v").wait().is_ok());
 }
 
 #[test]
@@ -106,14 +112,14 @@ fn a_store_that_was_seen_does_not_count_at_the_endpoints_of_another_cluster() {
     }
     let other = EtcdServer::builder().enable_v2(false).start();
     let cluster = EtcdCluster::start(2);
-    Client::of(&cluster[1].endpoint()).set("/leader", "first").expect("a set over v2");
+    client(&cluster[1].endpoint()).keys().set("/leader", "first").wait().expect("a set over v2");
     take_v2_from(&cluster, 0);
 
-    let client = Client::of(&cluster[0].endpoint());
-    assert_names_both_protocols(&client.create("/leader", "second").expect_err("two leaders"));
-    client.set_endpoints(&[other.endpoint()]).expect("valid");
-    client.create("/leader", "own").expect("this cluster has no v2 store");
-    assert_eq!(client.protocol(), ETCD_PROTOCOL_V3);
+    let client = client(&cluster[0].endpoint());
+    assert_names_both_protocols(&client.keys().create("/leader", "second").wait().expect_err("two leaders"));
+    client.set_endpoints([other.endpoint()]).expect("valid");
+    client.keys().create("/leader", "own").wait().expect("this cluster has no v2 store");
+    assert_eq!(client.protocol(), Protocol::V3);
 }
 
 #[test]
@@ -125,22 +131,25 @@ fn former_endpoints_that_were_too_new_for_v2_do_not_decide_about_the_new_ones() 
     let relay = Relay::to(newest.endpoint());
     let former = [newest.endpoint(), relay.endpoint()];
     let cluster = EtcdCluster::start(2);
-    Client::of(&cluster[1].endpoint()).set("/leader", "first").expect("a set over v2");
+    client(&cluster[1].endpoint()).keys().set("/leader", "first").wait().expect("a set over v2");
     take_v2_from(&cluster, 0);
 
-    let told = Config::new(&former).protocol(ETCD_PROTOCOL_V2).build();
-    told.set("/k", "v").expect_err("no v2");
-    let undecided = Config::new(&former).build();
-    undecided.version().expect("a version");
+    let told = Client::new(config(&former).protocol(Protocol::V2)).expect("a client");
+    told.keys().set("/k", "v").wait().expect_err("no v2");
+    let undecided = Client::new(config(&former)).expect("a client");
+    undecided.version().wait().expect("a version");
     for client in [told, undecided] {
-        client.set_endpoints(&[cluster[1].endpoint()]).expect("valid");
-        assert_eq!(client.create("/leader", "second").expect_err("it is taken").api_code, 105);
+        client.set_endpoints([cluster[1].endpoint()]).expect("valid");
+        assert_eq!(
+            client.keys().create("/leader", "second").wait().expect_err("it is taken").api_code(),
+            Some(ApiCode::NODE_EXIST)
+        );
     }
 
-    let native = Config::new(&[newest.endpoint()]).build();
-    native.kv().get_many(&["a", "b"], &KvGet::default()).expect("a call that asks for the release");
-    native.set_endpoints(&[cluster[0].endpoint()]).expect("valid");
-    assert_names_both_protocols(&native.create("/leader", "second").expect_err("two leaders"));
+    let native = Client::new(config(&[newest.endpoint()])).expect("a client");
+    native.kv().get_many(["a", "b"]).wait().expect("a call that asks for the release");
+    native.set_endpoints([cluster[0].endpoint()]).expect("valid");
+    assert_names_both_protocols(&native.keys().create("/leader", "second").wait().expect_err("two leaders"));
 }
 
 #[test]
@@ -151,11 +160,11 @@ fn health_does_not_ask_an_endpoint_about_v2_that_has_refused_it_before() {
     let newest = EtcdServer::builder().version("3.7").enable_v2(false).start();
     let [first, second] = [(); 2].map(|()| Relay::to(newest.endpoint()));
     let questions_at = |relay: &Relay| String::from_utf8_lossy(&relay.sent()).matches("GET /v2/members").count();
-    let client = Client::of_all(&[first.endpoint(), second.endpoint()]);
-    client.set("/k", "v").expect("a set over v3");
+    let client = client_of_all(&[first.endpoint(), second.endpoint()]);
+    client.keys().set("/k", "v").wait().expect("a set over v3");
     for relay in [&first, &second] {
         let before = questions_at(relay);
-        assert_eq!(client.health(Some(&relay.endpoint())), Ok(true));
+        assert!(client.health(Some(&relay.endpoint())).wait().expect("an answer"));
         assert_eq!(questions_at(relay), before);
     }
 }
@@ -168,7 +177,9 @@ fn a_v2_store_that_asks_for_a_login_is_in_use() {
     let cluster = EtcdCluster::start_with(2, EtcdServer::builder().auth("root", "secret"));
     cluster[1].add_narrow_v2_user("app", "secret");
     take_v2_from(&cluster, 0);
-    assert_names_both_protocols(&Client::of(&cluster[0].endpoint()).set("/k", "v").expect_err("another store"));
+    assert_names_both_protocols(
+        &client(&cluster[0].endpoint()).keys().set("/k", "v").wait().expect_err("another store"),
+    );
 }
 
 #[test]
@@ -177,10 +188,10 @@ fn a_member_that_cannot_be_asked_blocks_nobody() {
         return;
     }
     let cluster = EtcdCluster::start(3);
-    Client::of(&cluster[0].endpoint()).set("/leader", "first").expect("a set over v2");
+    client(&cluster[0].endpoint()).keys().set("/leader", "first").wait().expect("a set over v2");
     take_v2_from(&cluster, 0);
     take_v2_from(&cluster, 1);
-    let config = || Config::new(&[cluster[0].endpoint()]).credentials("user", "password");
+    let config = || config(&[cluster[0].endpoint()]).credentials("user", "password");
     let assert_doubt = |case: &str| {
         let warnings = warnings_of(config(), set);
         let is_doubt = |line: &String| line.contains("cannot be asked whether it serves v2");
@@ -203,10 +214,9 @@ fn a_member_that_cannot_be_asked_blocks_nobody() {
 
     // A lookup needs a thread, which a blocking call to a numeric address does not start.
     advertise(&format!("http://localhost:{}", cluster[2].port()));
-    if !skips_with_futures("the background thread looks names up") {
-        assert_doubt("a name");
-    }
-    assert_names_both_protocols(&config().build().get_async("/leader").finish().expect_err("another store"));
+    assert_doubt("a name");
+    let get = Client::new(config()).expect("a client").keys().get("/leader").start();
+    assert_names_both_protocols(&get.wait().expect_err("another store"));
 
     take_v2_from(&cluster, 2);
     assert_eq!(warnings_of(config(), set), [""; 0]);

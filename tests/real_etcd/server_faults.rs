@@ -1,11 +1,11 @@
 //! The faults of etcd that a test may expect, each only on the releases that have it.
 
-use etcd_test_harness::Client;
+use etcd_client::Client;
 
 use crate::without_v2::is_v3;
 
 fn release(client: &Client) -> Vec<u32> {
-    let (server, _) = client.version().expect("a version");
+    let server = client.version().wait().expect("a version").server;
     server.split(['.', '-']).map_while(|number| number.parse().ok()).collect()
 }
 

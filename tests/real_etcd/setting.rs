@@ -1,103 +1,95 @@
 //! The unconditional set: of files, of directories, and where it is refused.
 
-use etcd_test_harness::capi::keys::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST};
-use etcd_test_harness::capi::keys::response::{ETCD_ACTION_COMPARE_AND_SWAP, ETCD_ACTION_SET};
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Get, Set};
+use etcd_client::ApiCode;
+use etcd_client::keys::{Action, DeleteOptions, PrevExist, SetOptions};
+use etcd_test_clients::{ValueText, ms, text};
 
-use crate::space::{Space, refusal};
+use crate::space::{PlainNode, Space, refusal};
 use crate::without_v2::created_by_a_set;
 
-const DIR: Set<'_> = Set {
-    dir: true,
-    prev_value: None,
-    prev_index: 0,
-    prev_exist: 0,
-    ttl_ms: None,
-    refresh: false,
-    no_value_on_success: false,
-    resend: None,
-};
+fn dir() -> SetOptions {
+    SetOptions::new().dir(true)
+}
 
 #[test]
 fn a_set_makes_a_key_that_was_not_there() {
     let space = Space::new();
-    let set = space.client.set(&space.key("a"), "one").expect("set");
-    let node = set.node.as_ref().expect("a node");
-    assert_eq!((set.action.as_str(), set.action_number), ("set", ETCD_ACTION_SET));
-    assert_eq!((node.key.clone(), node.value.as_str(), node.is_dir), (space.key("a"), "one", false));
-    assert_eq!((node.created_index, node.ttl, node.expiration), (node.modified_index, 0, None));
-    assert_eq!(set.prev_node, None);
-    assert!(set.index >= node.modified_index);
+    let set = space.client.keys().set(&space.key("a"), "one").wait().expect("set");
+    let node = set.node().expect("a node");
+    assert_eq!((set.action_name(), set.action()), ("set", Action::Set));
+    assert_eq!((text(node.key()), text(node.value()).as_str(), node.is_dir()), (space.key("a"), "one", false));
+    assert_eq!((node.created_index(), node.ttl_seconds(), node.expiration()), (node.modified_index(), None, None));
+    assert!(set.prev_node().is_none());
+    assert!(set.index() >= node.modified_index());
     space.assert_stored(&set);
 }
 
 #[test]
 fn a_set_replaces_a_key_and_gives_what_was_there() {
     let space = Space::new();
-    let first = space.client.set(&space.key("a"), "one").expect("first");
-    let second = space.client.set(&space.key("a"), "two").expect("second");
-    let node = second.node.as_ref().expect("a node");
-    assert_eq!(second.prev_node, first.node);
-    assert_eq!(node.value, "two");
-    let first = first.node.expect("a node");
-    assert_eq!(node.created_index, created_by_a_set(&first, node));
-    assert!(node.modified_index > first.modified_index);
+    let first = space.client.keys().set(&space.key("a"), "one").wait().expect("first");
+    let second = space.client.keys().set(&space.key("a"), "two").wait().expect("second");
+    let node = second.node().expect("a node");
+    assert_eq!(second.prev_node().map(PlainNode::from), first.node().map(PlainNode::from));
+    assert_eq!(text(node.value()), "two");
+    let first = first.node().expect("a node");
+    assert_eq!(node.created_index(), created_by_a_set(first, node));
+    assert!(node.modified_index() > first.modified_index());
     space.assert_stored(&second);
 }
 
 #[test]
 fn a_set_makes_the_directories_that_are_missing() {
     let space = Space::new();
-    let ttl = Set { ttl_ms: Some(60_000), ..Set::default() };
-    space.client.set_with(None, &space.key("x/y/z"), "one", &ttl).expect("set");
+    let ttl = SetOptions::new().ttl(ms(60_000));
+    space.client.keys().set_with(&space.key("x/y/z"), "one", &ttl).wait().expect("set");
     for dir in ["x", "x/y"] {
         let node = space.stored(&space.key(dir));
         assert!(node.is_dir);
-        assert_eq!((node.ttl, node.expiration), (0, None), "only the key itself expires");
+        assert_eq!((node.ttl, node.expiration), (None, None), "only the key itself expires");
     }
-    assert!(space.stored(&space.key("x/y/z")).ttl > 0);
+    assert!(space.stored(&space.key("x/y/z")).ttl > Some(0));
 }
 
 #[test]
 fn an_empty_value_is_a_value() {
     let space = Space::new();
-    space.client.set(&space.key("a"), "one").expect("one");
-    let set = space.client.set(&space.key("a"), "").expect("empty");
-    assert_eq!(set.value(), "");
-    assert_eq!(set.prev_node.expect("what was there").value, "one");
+    space.client.keys().set(&space.key("a"), "one").wait().expect("one");
+    let set = space.client.keys().set(&space.key("a"), "").wait().expect("empty");
+    assert_eq!(set.value_text(), "");
+    assert_eq!(text(set.prev_node().expect("what was there").value()), "one");
     assert_eq!(space.oracle.value(&space.key("a")).as_deref(), Some(""));
-    assert_eq!(space.client.get(&space.key("a")).expect("got").value(), "");
+    assert_eq!(space.client.keys().get(&space.key("a")).wait().expect("got").value_text(), "");
 }
 
 #[test]
 fn a_set_of_a_directory_makes_one_and_sends_no_value() {
     let space = Space::new();
-    let made = space.client.set_with(None, &space.key("d"), "ignored", &DIR).expect("made");
-    let node = made.node.as_ref().expect("a node");
-    assert!(node.is_dir && node.value.is_empty());
-    assert_eq!(made.prev_node, None);
+    let made = space.client.keys().set_with(&space.key("d"), "ignored", &dir()).wait().expect("made");
+    let node = made.node().expect("a node");
+    assert!(node.is_dir() && node.value().is_empty());
+    assert!(made.prev_node().is_none());
     space.assert_stored(&made);
 }
 
 #[test]
 fn a_set_of_a_directory_replaces_a_file() {
     let space = Space::new();
-    let file = space.client.set(&space.key("a"), "one").expect("a file");
-    let made = space.client.set_with(None, &space.key("a"), "", &DIR).expect("made");
-    assert!(made.node.as_ref().expect("a node").is_dir);
-    assert_eq!(made.prev_node, file.node);
+    let file = space.client.keys().set(&space.key("a"), "one").wait().expect("a file");
+    let made = space.client.keys().set_with(&space.key("a"), "", &dir()).wait().expect("made");
+    assert!(made.node().expect("a node").is_dir());
+    assert_eq!(made.prev_node().map(PlainNode::from), file.node().map(PlainNode::from));
     space.assert_stored(&made);
 }
 
 #[test]
 fn a_directory_is_not_replaced() {
     let space = Space::new();
-    let made = space.client.set_with(None, &space.key("d"), "", &DIR).expect("made");
-    let by_dir = refusal(space.client.set_with(None, &space.key("d"), "", &DIR), ETCD_API_NOT_FILE);
-    let by_file = refusal(space.client.set(&space.key("d"), "one"), ETCD_API_NOT_FILE);
+    let made = space.client.keys().set_with(&space.key("d"), "", &dir()).wait().expect("made");
+    let by_dir = refusal(space.client.keys().set_with(&space.key("d"), "", &dir()).wait(), ApiCode::NOT_FILE);
+    let by_file = refusal(space.client.keys().set(&space.key("d"), "one").wait(), ApiCode::NOT_FILE);
     for failure in [by_dir, by_file] {
-        assert_eq!((failure.http_status, failure.api_cause), (403, Some(space.key("d"))));
+        assert_eq!((failure.http_status(), failure.api_cause()), (Some(403), Some(space.key("d").as_str())));
     }
     space.assert_stored(&made);
 }
@@ -105,9 +97,9 @@ fn a_directory_is_not_replaced() {
 #[test]
 fn a_set_through_a_file_is_refused() {
     let space = Space::new();
-    let file = space.client.set(&space.key("a"), "one").expect("a file");
-    let failure = refusal(space.client.set(&space.key("a/b"), "two"), ETCD_API_NOT_DIR);
-    assert_eq!((failure.http_status, failure.api_cause), (400, Some(space.key("a"))));
+    let file = space.client.keys().set(&space.key("a"), "one").wait().expect("a file");
+    let failure = refusal(space.client.keys().set(&space.key("a/b"), "two").wait(), ApiCode::NOT_DIR);
+    assert_eq!((failure.http_status(), failure.api_cause()), (Some(400), Some(space.key("a").as_str())));
     space.assert_stored(&file);
 }
 
@@ -116,39 +108,41 @@ fn the_root_is_read_only() {
     let space = Space::new();
     let client = &space.client;
     for root in ["/", "", "//", "x/.."] {
-        refusal(client.set(root, "one"), ETCD_API_ROOT_READ_ONLY);
-        refusal(client.set_with(None, root, "", &DIR), ETCD_API_ROOT_READ_ONLY);
-        refusal(client.create(root, "one"), ETCD_API_ROOT_READ_ONLY);
-        refusal(client.update(root, "one"), ETCD_API_ROOT_READ_ONLY);
-        refusal(client.delete(root), ETCD_API_ROOT_READ_ONLY);
+        refusal(client.keys().set(root, "one").wait(), ApiCode::ROOT_READ_ONLY);
+        refusal(client.keys().set_with(root, "", &dir()).wait(), ApiCode::ROOT_READ_ONLY);
+        refusal(client.keys().create(root, "one").wait(), ApiCode::ROOT_READ_ONLY);
+        refusal(client.keys().update(root, "one").wait(), ApiCode::ROOT_READ_ONLY);
+        refusal(client.keys().delete(root).wait(), ApiCode::ROOT_READ_ONLY);
         let failure = refusal(
-            client.delete_with(None, root, &etcd_test_harness::Delete { recursive: true, ..Default::default() }),
-            ETCD_API_ROOT_READ_ONLY,
+            client.keys().delete_with(root, &DeleteOptions::new().recursive(true)).wait(),
+            ApiCode::ROOT_READ_ONLY,
         );
-        assert_eq!(failure.http_status, 400);
+        assert_eq!(failure.http_status(), Some(400));
     }
 }
 
 #[test]
 fn no_value_on_success_leaves_out_the_nodes_and_writes_all_the_same() {
     let space = Space::new();
-    let quiet = Set { no_value_on_success: true, ..Set::default() };
+    let quiet = SetOptions::new().no_value_on_success(true);
     let cases = [
-        ("set", Set { ..quiet }),
-        ("update", Set { prev_exist: ETCD_PREV_EXIST, ..quiet }),
-        ("compareAndSwap", Set { prev_value: Some("update"), ..quiet }),
+        ("set", quiet.clone()),
+        ("update", quiet.clone().prev_exist(PrevExist::Exist)),
+        ("compareAndSwap", quiet.clone().prev_value("update")),
     ];
-    let created = Set { prev_exist: ETCD_PREV_NO_EXIST, ..quiet };
-    let response = space.client.set_with(None, &space.key("a"), "create", &created).expect("create");
-    assert_eq!((response.action.as_str(), &response.node, &response.prev_node), ("create", &None, &None));
+    let created = quiet.prev_exist(PrevExist::NoExist);
+    let response = space.client.keys().set_with(&space.key("a"), "create", &created).wait().expect("create");
+    assert_eq!(response.action_name(), "create");
+    assert!(response.node().is_none() && response.prev_node().is_none(), "{response:?}");
     assert_eq!(space.oracle.value(&space.key("a")).as_deref(), Some("create"));
     for (action, options) in cases {
-        let response = space.client.set_with(None, &space.key("a"), action, &options).expect(action);
-        assert_eq!((response.action.as_str(), &response.node, &response.prev_node), (action, &None, &None));
-        assert!(response.index > 0, "what else an answer tells is there");
+        let response = space.client.keys().set_with(&space.key("a"), action, &options).wait().expect(action);
+        assert_eq!(response.action_name(), action);
+        assert!(response.node().is_none() && response.prev_node().is_none(), "{response:?}");
+        assert!(response.index() > 0, "what else an answer tells is there");
         assert_eq!(space.oracle.value(&space.key("a")).as_deref(), Some(action));
     }
-    refusal(space.client.set_with(None, &space.key("a"), "", &created), ETCD_API_NODE_EXIST);
+    refusal(space.client.keys().set_with(&space.key("a"), "", &created).wait(), ApiCode::NODE_EXIST);
 }
 
 #[test]
@@ -156,9 +150,9 @@ fn what_was_set_is_seen_by_the_next_get() {
     let space = Space::new();
     for number in 0..50 {
         let value = number.to_string();
-        let set = space.client.set(&space.key("a"), &value).expect("set");
-        let got = space.client.get_with(None, &space.key("a"), &Get::default()).expect("got");
-        assert_eq!(got.node, set.node);
+        let set = space.client.keys().set(&space.key("a"), &value).wait().expect("set");
+        let got = space.client.keys().get(&space.key("a")).wait().expect("got");
+        assert_eq!(got.node().map(PlainNode::from), set.node().map(PlainNode::from));
     }
 }
 
@@ -166,8 +160,8 @@ fn what_was_set_is_seen_by_the_next_get() {
 fn an_existing_key_with_a_value_to_compare_is_swapped() {
     let space = Space::new();
     space.oracle.set(&space.key("a"), "one");
-    let options = Set { prev_exist: ETCD_PREV_EXIST, prev_value: Some("one"), ..Set::default() };
-    let swapped = space.client.set_with(None, &space.key("a"), "two", &options).expect("swapped");
-    assert_eq!(swapped.action_number, ETCD_ACTION_COMPARE_AND_SWAP);
+    let options = SetOptions::new().prev_exist(PrevExist::Exist).prev_value("one");
+    let swapped = space.client.keys().set_with(&space.key("a"), "two", &options).wait().expect("swapped");
+    assert_eq!(swapped.action(), Action::CompareAndSwap);
     space.assert_stored(&swapped);
 }

@@ -2,9 +2,13 @@
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::SystemTime;
 
-use etcd_test_harness::capi::status::{ETCD_ERR_API, ETCD_NOT_APPLIED};
-use etcd_test_harness::{Client, Config, Failure, Node, Response};
+use etcd_client::keys::{Node, Response};
+use etcd_client::kv::KeyValue;
+use etcd_client::{ApiCode, Client, Error, ErrorKind, Outcome};
+use etcd_test_clients::{PATIENT, config, text};
+use etcd_test_support::oracle::Stored;
 use etcd_test_support::{Answer, EtcdServer, Oracle};
 use serde_json::Value;
 use time::OffsetDateTime;
@@ -31,7 +35,7 @@ impl Space {
         let endpoint = server().endpoint();
         let dir = format!("/test-{}", NEXT.fetch_add(1, Ordering::Relaxed));
         // Values of megabytes take seconds on a busy machine, and delay the other tests on this server too.
-        let client = Config::new(std::slice::from_ref(&endpoint)).patient().build();
+        let client = Client::new(config(std::slice::from_ref(&endpoint)).request_timeout(PATIENT)).expect("a client");
         Space { client, oracle: Oracle::new(endpoint), dir }
     }
 
@@ -51,7 +55,7 @@ impl Space {
     }
 
     /// The node that is on the server.
-    pub(crate) fn stored(&self, key: &str) -> Node {
+    pub(crate) fn stored(&self, key: &str) -> PlainNode {
         let answer = self.answer(key);
         assert_eq!(answer.status, 200, "{key} is on the server: {answer:?}");
         node_of(&answer.json()["node"])
@@ -69,42 +73,86 @@ impl Space {
 
     /// Asserts that the response's node is what is on the server.
     pub(crate) fn assert_stored(&self, response: &Response) {
-        let node = response.node.as_ref().expect("a node");
+        let node = PlainNode::from(response.node().expect("a node"));
         let stored = self.stored(&node.key);
         // The look comes a moment later, when the last second may have gone by.
-        let ttl = if node.ttl == stored.ttl + 1 { node.ttl } else { stored.ttl };
+        let ttl = if node.ttl == stored.ttl.map(|ttl| ttl + 1) { node.ttl } else { stored.ttl };
         let is_same_end = is_same_end(node.expiration, stored.expiration);
         let expiration = if is_same_end { node.expiration } else { stored.expiration };
-        assert_eq!(*node, Node { ttl, expiration, ..stored });
+        assert_eq!(node, PlainNode { ttl, expiration, ..stored });
     }
 }
 
-/// A node of an answer's JSON, as the harness gives nodes.
-pub(crate) fn node_of(json: &Value) -> Node {
-    let text = |name: &str| json[name].as_str().unwrap_or_default().to_owned();
+/// All that is known about a node, so that those of the client and of the oracle can be compared as a whole.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct PlainNode {
+    pub(crate) key: String,
+    pub(crate) value: String,
+    pub(crate) is_dir: bool,
+    pub(crate) created_index: u64,
+    pub(crate) modified_index: u64,
+    pub(crate) ttl: Option<i64>,
+    pub(crate) is_ttl_guessed: bool,
+    pub(crate) expiration: Option<SystemTime>,
+    pub(crate) children: Vec<PlainNode>,
+}
+
+impl From<Node<'_>> for PlainNode {
+    fn from(node: Node<'_>) -> PlainNode {
+        PlainNode {
+            key: text(node.key()),
+            value: text(node.value()),
+            is_dir: node.is_dir(),
+            created_index: node.created_index(),
+            modified_index: node.modified_index(),
+            ttl: node.ttl_seconds(),
+            is_ttl_guessed: node.is_ttl_guessed(),
+            expiration: node.expiration(),
+            children: node.children().map(PlainNode::from).collect(),
+        }
+    }
+}
+
+/// A node of an answer's JSON.
+pub(crate) fn node_of(json: &Value) -> PlainNode {
+    let string = |name: &str| json[name].as_str().unwrap_or_default().to_owned();
     let index = |name: &str| json[name].as_u64().unwrap_or_default();
-    Node {
-        key: text("key"),
-        value: text("value"),
+    let expiration = json["expiration"].as_str().map(instant_of);
+    PlainNode {
+        key: string("key"),
+        value: string("value"),
         is_dir: json["dir"] == true,
         created_index: index("createdIndex"),
         modified_index: index("modifiedIndex"),
-        ttl: json["ttl"].as_i64().unwrap_or_default(),
-        ttl_is_guessed: false,
-        expiration: json["expiration"].as_str().map(instant_of),
+        // etcd leaves out a TTL of 0.
+        ttl: json["ttl"].as_i64().or(expiration.and(Some(0))),
+        is_ttl_guessed: false,
+        expiration,
         children: json["nodes"].as_array().into_iter().flatten().map(node_of).collect(),
     }
 }
 
-fn instant_of(rfc3339: &str) -> (i64, i32) {
-    let at = OffsetDateTime::parse(rfc3339, &Rfc3339).expect("a time in RFC 3339");
-    (at.unix_timestamp(), i32::try_from(at.nanosecond()).expect("less than a second"))
+fn instant_of(rfc3339: &str) -> SystemTime {
+    OffsetDateTime::parse(rfc3339, &Rfc3339).expect("a time in RFC 3339").into()
+}
+
+/// Key-values in a form that can be compared as a whole.
+pub(crate) fn plain_kvs<'a>(kvs: impl IntoIterator<Item = &'a KeyValue>) -> Vec<Stored> {
+    let plain = |kv: &KeyValue| Stored {
+        key: kv.key().to_vec(),
+        value: kv.value().to_vec(),
+        version: kv.version(),
+        create_revision: kv.create_revision(),
+        mod_revision: kv.mod_revision(),
+        lease: kv.lease().unwrap_or_default(),
+    };
+    kvs.into_iter().map(plain).collect()
 }
 
 /// Etcd's refusal with that code, which leaves everything as it was.
-pub(crate) fn refusal(result: Result<Response, Failure>, code: i32) -> Failure {
+pub(crate) fn refusal(result: Result<Response, Error>, code: ApiCode) -> Error {
     let failure = result.expect_err("a refusal");
-    let told = (failure.status, failure.api_code, failure.outcome);
-    assert_eq!(told, (ETCD_ERR_API, code, ETCD_NOT_APPLIED), "{failure:?}");
+    let told = (failure.kind(), failure.api_code(), failure.outcome());
+    assert_eq!(told, (ErrorKind::Api, Some(code), Outcome::NotApplied), "{failure:?}");
     failure
 }

@@ -1,18 +1,18 @@
 //! A new client begins at an endpoint that has come back empty, as a cluster of its own.
 
-use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_AUTO;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Watch};
+use etcd_client::keys::WatchOptions;
+use etcd_client::{ApiCode, Client, ErrorKind, Outcome, Protocol};
+use etcd_test_clients::{ValueText, client, config, starting_at_first};
 use etcd_test_support::{EtcdCluster, EtcdServer, Relay};
 
 use crate::without_v2::protocol;
 
-fn protocols() -> [i32; 2] {
-    [ETCD_PROTOCOL_AUTO, protocol()]
+fn protocols() -> [Protocol; 2] {
+    [Protocol::Auto, protocol()]
 }
 
-fn client_at_first(endpoints: &[String], protocol: i32) -> Client {
-    Client::starting_at_first(|| Config::new(endpoints).protocol(protocol), &endpoints[0])
+fn client_at_first(endpoints: &[String], protocol: Protocol) -> Client {
+    starting_at_first(&config(endpoints).protocol(protocol), &endpoints[0])
 }
 
 #[test]
@@ -20,25 +20,31 @@ fn every_first_call_goes_to_the_cluster_of_most_endpoints() {
     let cluster = EtcdCluster::start(2);
     let stray = EtcdServer::start();
     let endpoints = [stray.endpoint(), cluster[0].endpoint(), cluster[1].endpoint()];
-    let real = Client::of(&cluster[0].endpoint());
-    let created = real.create("/leader", "old").expect("the first leader");
-    let index = created.node.expect("a node").modified_index;
+    let real = client(&cluster[0].endpoint());
+    let created = real.keys().create("/leader", "old").wait().expect("the first leader");
+    let index = created.node().expect("a node").modified_index();
     for protocol in protocols() {
         let new_client = || client_at_first(&endpoints, protocol);
-        assert_eq!(new_client().create("/leader", "new").expect_err("it is taken").api_code, 105);
-        assert_eq!(new_client().get("/leader").expect("the leader").value(), "old");
-        assert_eq!(new_client().members_list(None).expect("the members").len(), 2);
-        assert_eq!(new_client().get_async("/leader").finish().expect("the leader").value(), "old");
+        assert_eq!(
+            new_client().keys().create("/leader", "new").wait().expect_err("it is taken").api_code(),
+            Some(ApiCode::NODE_EXIST)
+        );
+        assert_eq!(new_client().keys().get("/leader").wait().expect("the leader").value_text(), "old");
+        assert_eq!(new_client().members().list().wait().expect("the members").len(), 2);
+        assert_eq!(new_client().keys().get("/leader").start().wait().expect("the leader").value_text(), "old");
 
         let writer = new_client();
-        let watcher =
-            new_client().watch("/data", &Watch { after_index: index, ..Watch::default() }).expect("a watcher");
-        writer.set("/data", "v").expect("a set");
-        assert_eq!(watcher.next().expect("an event").value(), "v");
+        let mut watcher =
+            new_client().keys().watch_with("/data", &WatchOptions::new().after_index(index)).expect("a watcher");
+        writer.keys().set("/data", "v").wait().expect("a set");
+        assert_eq!(watcher.next().wait().expect("an event").value_text(), "v");
     }
-    let alone = Client::of(&stray.endpoint());
+    let alone = client(&stray.endpoint());
     for key in ["/leader", "/data"] {
-        assert_eq!(alone.get(key).expect_err("the stray member has got no write").api_code, 100);
+        assert_eq!(
+            alone.keys().get(key).wait().expect_err("the stray member has got no write").api_code(),
+            Some(ApiCode::KEY_NOT_FOUND)
+        );
     }
 }
 
@@ -46,19 +52,21 @@ fn every_first_call_goes_to_the_cluster_of_most_endpoints() {
 fn calls_fail_unsent_while_the_stray_member_alone_answers() {
     let real = EtcdServer::start();
     let stray = EtcdServer::start();
-    Client::of(&real.endpoint()).set("/config", "real").expect("a set");
+    client(&real.endpoint()).keys().set("/config", "real").wait().expect("a set");
     for protocol in protocols() {
         let relays = [Relay::to(real.endpoint()), Relay::to(real.endpoint())];
         relays.iter().for_each(Relay::block);
         let client = client_at_first(&[stray.endpoint(), relays[0].endpoint(), relays[1].endpoint()], protocol);
-        for failure in [client.get("/config").err(), client.set("/config", "default").err()] {
+        for failure in [client.keys().get("/config").wait().err(), client.keys().set("/config", "default").wait().err()]
+        {
             let failure = failure.expect("one of three");
-            assert_eq!((failure.status, failure.outcome), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED), "{failure:?}");
-            assert!(failure.message.contains("which has one member"), "{failure:?}");
+            assert_eq!((failure.kind(), failure.outcome()), (ErrorKind::Cluster, Outcome::NotApplied), "{failure:?}");
+            assert!(failure.to_string().contains("which has one member"), "{failure:?}");
         }
-        assert_eq!(client.members_list(None).expect("a cluster that is being set up").len(), 1);
+        assert_eq!(client.members().list().wait().expect("a cluster that is being set up").len(), 1);
         relays.iter().for_each(|relay| relay.route_to(real.endpoint()));
-        assert_eq!(client.get("/config").expect("the real cluster").value(), "real");
+        assert_eq!(client.keys().get("/config").wait().expect("the real cluster").value_text(), "real");
     }
-    assert_eq!(Client::of(&stray.endpoint()).get("/config").expect_err("it has got no write").api_code, 100);
+    let failure = client(&stray.endpoint()).keys().get("/config").wait().expect_err("it has got no write");
+    assert_eq!(failure.api_code(), Some(ApiCode::KEY_NOT_FOUND));
 }

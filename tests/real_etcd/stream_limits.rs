@@ -3,13 +3,16 @@
 use std::sync::Barrier;
 use std::thread;
 
-use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
-use etcd_test_harness::{Client, Config, KvPut};
+use etcd_client::{Client, Config, Protocol};
+use etcd_test_clients::ms;
 use etcd_test_support::{EtcdServer, Relay};
 
 /// Timeouts are so long that no timer rescues a call before its test has failed.
 fn config(endpoint: String) -> Config {
-    Config::new(&[endpoint]).protocol(ETCD_PROTOCOL_V3).request_timeout_ms(120_000).connect_timeout_ms(120_000)
+    etcd_test_clients::config(&[endpoint])
+        .protocol(Protocol::V3)
+        .request_timeout(ms(120_000))
+        .connect_timeout(ms(120_000))
 }
 
 fn etcd_with_two_streams() -> EtcdServer {
@@ -22,19 +25,21 @@ fn assert_each_write_happens_once(client: &Client) {
         for _ in 0..16 {
             scope.spawn(|| {
                 start.wait();
-                (0..4).for_each(|_| drop(client.kv().put("key", "v").expect("a put")));
+                (0..4).for_each(|_| drop(client.kv().put("key", "v").wait().expect("a put")));
             });
         }
     });
-    let futures: Vec<_> = (0..32).map(|_| client.kv().put_async("key", "v", &KvPut::default())).collect();
-    futures.iter().for_each(|future| drop(future.finish_kv().expect("a put")));
-    assert_eq!(client.kv().get("key").expect("a get").kv().version, 16 * 4 + 32);
+    let puts: Vec<_> = (0..32).map(|_| client.kv().put("key", "v").start()).collect();
+    for put in puts {
+        put.wait().expect("a put");
+    }
+    assert_eq!(client.kv().get("key").wait().expect("a get").kvs[0].version(), 16 * 4 + 32);
 }
 
 #[test]
 fn calls_beyond_the_limit_of_etcd_use_more_connections() {
     let etcd = etcd_with_two_streams();
-    assert_each_write_happens_once(&config(etcd.endpoint()).build());
+    assert_each_write_happens_once(&Client::new(config(etcd.endpoint())).expect("a client"));
 }
 
 // The client asks each connection to a learned address for its cluster id, which takes a stream too.
@@ -42,9 +47,9 @@ fn calls_beyond_the_limit_of_etcd_use_more_connections() {
 fn the_limit_does_not_fail_the_check_of_the_cluster_id() {
     let etcd = etcd_with_two_streams();
     let seed = Relay::to(etcd.endpoint());
-    let client = config(seed.endpoint()).build();
-    client.sync().expect("the members");
+    let client = Client::new(config(seed.endpoint())).expect("a client");
+    client.sync().wait().expect("the members");
     drop(seed);
-    client.kv().get("key").expect("the learned address");
+    client.kv().get("key").wait().expect("the learned address");
     assert_each_write_happens_once(&client);
 }

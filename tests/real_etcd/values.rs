@@ -1,7 +1,8 @@
 //! Values of every kind come back byte for byte: awkward characters, long ones, and the limit.
 
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Set, Watch};
+use etcd_client::keys::{DeleteOptions, GetOptions, SetOptions, WatchOptions};
+use etcd_client::{ApiCode, ErrorKind};
+use etcd_test_clients::{ValueText, ms, text};
 
 use crate::space::{Space, refusal};
 use crate::without_v2::{LARGE_VALUES, TEXT_ALONE};
@@ -64,10 +65,10 @@ const AWKWARD: &[&str] = &[
 fn every_awkward_value_comes_back_as_it_was() {
     let space = Space::new();
     for value in AWKWARD {
-        let set = space.client.set(&space.key("a"), value).expect("set");
-        assert_eq!(set.value(), *value);
+        let set = space.client.keys().set(&space.key("a"), value).wait().expect("set");
+        assert_eq!(set.value_text(), *value);
         assert_eq!(space.oracle.value(&space.key("a")).as_deref(), Some(*value));
-        assert_eq!(space.client.get(&space.key("a")).expect("got").value(), *value);
+        assert_eq!(space.client.keys().get(&space.key("a")).wait().expect("got").value_text(), *value);
         assert_eq!(space.stored(&space.key("a")).expiration, None, "{value:?} sets no TTL");
     }
 }
@@ -77,12 +78,13 @@ fn every_call_that_writes_takes_every_awkward_value() {
     let space = Space::new();
     for (number, value) in AWKWARD.iter().enumerate() {
         let key = space.key(&number.to_string());
-        space.client.create(&key, value).expect("created");
+        space.client.keys().create(&key, value).wait().expect("created");
         assert_eq!(space.oracle.value(&key).as_deref(), Some(*value));
-        space.client.update(&key, &format!("{value}{value}x")).expect("updated");
+        space.client.keys().update(&key, format!("{value}{value}x")).wait().expect("updated");
         assert_eq!(space.oracle.value(&key), Some(format!("{value}{value}x")));
-        let in_order = space.client.create_in_order(&space.key("queue"), value, None).expect("created in order");
-        assert_eq!(space.oracle.value(&in_order.node.expect("a node").key).as_deref(), Some(*value));
+        let in_order =
+            space.client.keys().create_in_order(&space.key("queue"), value).wait().expect("created in order");
+        assert_eq!(space.oracle.value(&text(in_order.node().expect("a node").key())).as_deref(), Some(*value));
     }
 }
 
@@ -91,16 +93,17 @@ fn every_awkward_value_can_be_compared_with() {
     let space = Space::new();
     for value in AWKWARD.iter().filter(|value| !value.is_empty()) {
         space.oracle.set(&space.key("a"), value);
-        let swap = Set { prev_value: Some(value), ..Set::default() };
-        let swapped = space.client.set_with(None, &space.key("a"), "new", &swap);
-        assert_eq!(swapped.expect("the value matches").prev_node.expect("what was there").value, *value);
-        let failure = refusal(space.client.set_with(None, &space.key("a"), "newer", &swap), ETCD_API_COMPARE_FAILED);
+        let swap = SetOptions::new().prev_value(value);
+        let swapped = space.client.keys().set_with(&space.key("a"), "new", &swap).wait();
+        assert_eq!(text(swapped.expect("the value matches").prev_node().expect("what was there").value()), *value);
+        let failure =
+            refusal(space.client.keys().set_with(&space.key("a"), "newer", &swap).wait(), ApiCode::COMPARE_FAILED);
         if !value.contains('\0') {
-            assert_eq!(failure.api_cause, Some(format!("[{value} != new]")));
+            assert_eq!(failure.api_cause(), Some(format!("[{value} != new]").as_str()));
         }
         space.oracle.set(&space.key("b"), value);
-        let delete = etcd_test_harness::Delete { prev_value: Some(value), ..Default::default() };
-        space.client.delete_with(None, &space.key("b"), &delete).expect("the value matches");
+        let delete = DeleteOptions::new().prev_value(value);
+        space.client.keys().delete_with(&space.key("b"), &delete).wait().expect("the value matches");
         space.assert_absent(&space.key("b"));
     }
 }
@@ -112,30 +115,38 @@ fn a_get_fails_for_bytes_that_etcd_does_not_tell_and_the_key_can_be_repaired() {
     }
     let space = Space::new();
     let (dir, key, real) = (space.key("dir"), space.key("dir/a"), space.key("dir/real"));
-    let after_index = space.client.set(&real, "a\u{fffd}b").expect("set").index;
+    let after_index = space.client.keys().set(&real, "a\u{fffd}b").wait().expect("set").index();
     let put = |path: &str| space.oracle.request("PUT", &format!("/v2/keys{path}"), &[("ttl", "")]);
     let assert_refused = |read: &str, named: &str| {
-        let failure = space.client.get(read).expect_err("the bytes are unknown");
-        assert_eq!(failure.status, ETCD_ERR_UNSUPPORTED);
-        assert!(failure.message.contains(named) && !failure.message.contains("real"), "{}", failure.message);
+        let failure = space.client.keys().get(read).wait().expect_err("the bytes are unknown");
+        assert_eq!(failure.kind(), ErrorKind::Unsupported);
+        assert!(failure.to_string().contains(named) && !failure.to_string().contains("real"), "{failure}");
     };
 
     put(&format!("{key}?value=a%FEb"));
     assert_refused(&key, &format!("the value of '{key}'"));
     assert_refused(&dir, &format!("the value of '{key}'"));
-    assert_eq!(space.client.get(&real).expect("a real U+FFFD").value(), "a\u{fffd}b");
-    assert_eq!(space.client.set(&key, "text").expect("set").prev_node.expect("what was there").value, r"a\xffb");
-    assert_eq!(space.client.get(&key).expect("got").value(), "text");
+    assert_eq!(space.client.keys().get(&real).wait().expect("a real U+FFFD").value_text(), "a\u{fffd}b");
+    assert_eq!(
+        text(space.client.keys().set(&key, "text").wait().expect("set").prev_node().expect("what was there").value()),
+        r"a\xffb"
+    );
+    assert_eq!(space.client.keys().get(&key).wait().expect("got").value_text(), "text");
     put(&format!("{key}?value=%FE"));
-    assert_eq!(space.client.delete(&key).expect("deleted").prev_node.expect("what was there").value, r"\xff");
+    assert_eq!(
+        text(space.client.keys().delete(&key).wait().expect("deleted").prev_node().expect("what was there").value()),
+        r"\xff"
+    );
 
     put(&format!("{key}%FE?value=1"));
     assert_refused(&dir, &format!(r"the name '{key}\xff'"));
 
-    let watcher = space.client.watch(&dir, &Watch { recursive: true, after_index, ..Watch::default() }).expect("made");
-    let nodes: Vec<_> = (0..5).map(|_| watcher.next_within(10_000).expect("an event").node.expect("a node")).collect();
-    assert_eq!(nodes.iter().map(|node| &node.value).collect::<Vec<_>>(), [r"a\xffb", "text", r"\xff", "", "1"]);
-    assert_eq!(nodes[4].key, format!(r"{key}\xff"));
+    let options = WatchOptions::new().recursive(true).after_index(after_index);
+    let mut watcher = space.client.keys().watch_with(&dir, &options).expect("made");
+    let events = [(); 5].map(|()| watcher.next().timeout(ms(10_000)).wait().expect("an event"));
+    let nodes = events.each_ref().map(|event| event.node().expect("a node"));
+    assert_eq!(nodes.map(|node| text(node.value())), [r"a\xffb", "text", r"\xff", "", "1"]);
+    assert_eq!(text(nodes[4].key()), format!(r"{key}\xff"));
 }
 
 #[test]
@@ -143,10 +154,13 @@ fn a_value_of_a_megabyte_comes_back_as_it_was() {
     let space = Space::new();
     let value: String = (0..100_000).map(|number| format!("{number:x} é+\u{1f980}")).collect();
     let value = &value[..value.char_indices().map(|(at, _)| at).take_while(|at| *at <= 1 << 20).last().expect("long")];
-    let set = space.client.set(&space.key("a"), value).expect("set");
-    assert!(set.value() == value, "the answer has the value");
+    let set = space.client.keys().set(&space.key("a"), value).wait().expect("set");
+    assert!(set.value_text() == value, "the answer has the value");
     assert!(space.oracle.value(&space.key("a")).as_deref() == Some(value), "the server has the value");
-    assert!(space.client.get(&space.key("a")).expect("got").value() == value, "a get gives the value");
+    assert!(
+        space.client.keys().get(&space.key("a")).wait().expect("got").value_text() == value,
+        "a get gives the value"
+    );
 }
 
 /// A form with `value=` in front may have 10 MiB.
@@ -159,16 +173,16 @@ fn a_value_of_ten_mebibytes_is_taken_and_one_byte_more_is_refused() {
     }
     let space = Space::new();
     let (largest, larger) = ("v".repeat(LARGEST_VALUE), "v".repeat(LARGEST_VALUE + 1));
-    let quiet = Set { no_value_on_success: true, ..Set::default() };
-    space.client.set_with(None, &space.key("a"), &largest, &quiet).expect("the largest");
-    let failure = refusal(space.client.set_with(None, &space.key("a"), &larger, &quiet), ETCD_API_INVALID_FORM);
-    assert_eq!((failure.http_status, failure.api_cause.as_deref()), (400, Some("http: POST too large")));
-    assert!(failure.message.contains("10 MiB"), "{}", failure.message);
-    let got = space.client.get(&space.key("a")).expect("got");
-    assert!(got.value() == largest, "the old value is still there");
-    refusal(space.client.create(&space.key("b"), &larger), ETCD_API_INVALID_FORM);
+    let quiet = SetOptions::new().no_value_on_success(true);
+    space.client.keys().set_with(&space.key("a"), &largest, &quiet).wait().expect("the largest");
+    let failure = refusal(space.client.keys().set_with(&space.key("a"), &larger, &quiet).wait(), ApiCode::INVALID_FORM);
+    assert_eq!((failure.http_status(), failure.api_cause()), (Some(400), Some("http: POST too large")));
+    assert!(failure.to_string().contains("10 MiB"), "{failure}");
+    let got = space.client.keys().get(&space.key("a")).wait().expect("got");
+    assert!(got.value_text() == largest, "the old value is still there");
+    refusal(space.client.keys().create(&space.key("b"), &larger).wait(), ApiCode::INVALID_FORM);
     space.assert_absent(&space.key("b"));
-    space.client.delete(&space.key("a")).expect("deleted");
+    space.client.keys().delete(&space.key("a")).wait().expect("deleted");
 }
 
 #[test]
@@ -176,12 +190,13 @@ fn a_thousand_children_come_in_one_answer() {
     let space = Space::new();
     let count = 1000;
     for number in 0..count {
-        space.client.set(&space.key(&format!("{number:04}")), &"x".repeat(number)).expect("set");
+        space.client.keys().set(&space.key(&format!("{number:04}")), "x".repeat(number)).wait().expect("set");
     }
-    let sorted = etcd_test_harness::Get { sort: true, ..Default::default() };
-    let node = space.client.get_with(None, space.dir(), &sorted).expect("the directory").node.expect("a node");
-    assert_eq!(node.children.len(), count);
-    for (number, child) in node.children.iter().enumerate() {
-        assert_eq!((child.key.clone(), child.value.len()), (space.key(&format!("{number:04}")), number));
+    let sorted = GetOptions::new().sort(true);
+    let response = space.client.keys().get_with(space.dir(), &sorted).wait().expect("the directory");
+    let node = response.node().expect("a node");
+    assert_eq!(node.children().len(), count);
+    for (number, child) in node.children().enumerate() {
+        assert_eq!((text(child.key()), child.value().len()), (space.key(&format!("{number:04}")), number));
     }
 }

@@ -4,23 +4,23 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::capi::keys::response::*;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Delete, Response, Set, Watch, Watcher};
+use etcd_client::keys::{Action, DeleteOptions, PrevExist, Response, SetOptions, WatchOptions, Watcher};
+use etcd_client::{ApiCode, Client, ErrorKind};
+use etcd_test_clients::{ValueText, client, ms, text};
 use etcd_test_support::{EtcdServer, Oracle, wait_until};
 
 use crate::server_faults::cannot_update_a_directory;
 use crate::without_v2::{STATISTICS, removed_with, told_as};
 
-const PATIENCE_MS: i64 = 20_000;
+const PATIENCE: Duration = Duration::from_secs(20);
 
-fn next(watcher: &Watcher) -> Response {
-    watcher.next_within(PATIENCE_MS).expect("an event")
+fn next(watcher: &mut Watcher) -> Response {
+    watcher.next().timeout(PATIENCE).wait().expect("an event")
 }
 
 /// Runs the writes, and then takes the first event.
-fn first_event_of<T>(watcher: &Watcher, writes: impl FnOnce() -> T) -> (Response, T) {
-    watcher.ready(None).expect("the watch has begun");
+fn first_event_of<T>(watcher: &mut Watcher, writes: impl FnOnce() -> T) -> (Response, T) {
+    watcher.ready().wait().expect("the watch has begun");
     let result = writes();
     (next(watcher), result)
 }
@@ -31,31 +31,31 @@ fn watchers_of(server: &EtcdServer) -> u64 {
     stats["watchers"].as_u64().expect("a count")
 }
 
-fn recursive_after(after_index: u64) -> Watch {
-    Watch { after_index, recursive: true, ..Watch::default() }
+fn recursive_after(after_index: u64) -> WatchOptions {
+    WatchOptions::new().after_index(after_index).recursive(true)
 }
 
 #[test]
 fn every_kind_of_change_is_an_event_with_what_was_there_before() {
     let server = EtcdServer::start();
-    let client = Client::of(&server.endpoint());
-    let start = client.set("/start", "").expect("set").index;
-    client.set("/w/a", "1").expect("set");
-    client.create("/w/b", "2").expect("create");
-    client.update("/w/a", "3").expect("update");
-    let swap = Set { prev_value: Some("3"), ..Set::default() };
-    client.set_with(None, "/w/a", "4", &swap).expect("compare-and-swap");
-    let compare = Delete { prev_value: Some("4"), ..Delete::default() };
-    client.delete_with(None, "/w/a", &compare).expect("compare-and-delete");
-    client.delete("/w/b").expect("delete");
-    client.set_with(None, "/w/c", "5", &Set { ttl_ms: Some(1000), ..Set::default() }).expect("set with TTL");
+    let client = client(&server.endpoint());
+    let start = client.keys().set("/start", "").wait().expect("set").index();
+    client.keys().set("/w/a", "1").wait().expect("set");
+    client.keys().create("/w/b", "2").wait().expect("create");
+    client.keys().update("/w/a", "3").wait().expect("update");
+    let swap = SetOptions::new().prev_value("3");
+    client.keys().set_with("/w/a", "4", &swap).wait().expect("compare-and-swap");
+    let compare = DeleteOptions::new().prev_value("4");
+    client.keys().delete_with("/w/a", &compare).wait().expect("compare-and-delete");
+    client.keys().delete("/w/b").wait().expect("delete");
+    client.keys().set_with("/w/c", "5", &SetOptions::new().ttl(ms(1000))).wait().expect("set with TTL");
 
-    let watcher = client.watch("/w", &recursive_after(start)).expect("a watcher");
+    let mut watcher = client.keys().watch_with("/w", &recursive_after(start)).expect("a watcher");
     let seen: Vec<_> = (0..8)
         .map(|_| {
-            let event = next(&watcher);
-            let (node, before) = (event.node.expect("a node"), event.prev_node.map(|node| node.value));
-            (event.action, node.key, node.value, before, node.modified_index)
+            let event = next(&mut watcher);
+            let (node, before) = (event.node().expect("a node"), event.prev_node().map(|node| text(node.value())));
+            (event.action_name().to_owned(), text(node.key()), text(node.value()), before, node.modified_index())
         })
         .collect();
     let expected = [
@@ -87,62 +87,64 @@ fn every_kind_of_change_is_an_event_with_what_was_there_before() {
 #[test]
 fn a_watch_from_now_on_sees_what_comes_and_not_what_was() {
     let server = EtcdServer::start();
-    let client = Client::of(&server.endpoint());
-    client.set("/k", "old").expect("set");
-    let watcher = client.watch_key("/k");
-    let (event, set) = first_event_of(&watcher, || client.set("/k", "new").expect("set"));
-    assert_eq!((event.value(), event.action_number), ("new", ETCD_ACTION_SET));
-    assert_eq!(event.index, set.index, "the index is the event's own, not that of the beginning");
+    let client = client(&server.endpoint());
+    client.keys().set("/k", "old").wait().expect("set");
+    let mut watcher = client.keys().watch("/k").expect("a watcher");
+    let (event, set) = first_event_of(&mut watcher, || client.keys().set("/k", "new").wait().expect("set"));
+    assert_eq!((event.value_text(), event.action()), ("new", Action::Set));
+    assert_eq!(event.index(), set.index(), "the index is the event's own, not that of the beginning");
 }
 
 #[test]
 fn a_watch_of_a_key_is_not_woken_by_its_neighbours_and_children() {
     let server = EtcdServer::start();
-    let client = Client::of(&server.endpoint());
-    let start = client.set("/start", "").expect("set").index;
+    let client = client(&server.endpoint());
+    let start = client.keys().set("/start", "").wait().expect("set").index();
     for key in ["/dir/child", "/dirt", "/other"] {
-        client.set(key, "x").expect("set");
+        client.keys().set(key, "x").wait().expect("set");
     }
     let action = if cannot_update_a_directory(&client) {
-        client.delete_with(None, "/dir", &Delete { recursive: true, ..Delete::default() }).expect("delete");
+        client.keys().delete_with("/dir", &DeleteOptions::new().recursive(true)).wait().expect("delete");
         "delete"
     } else {
-        client.set_with(None, "/dir", "", &Set { dir: true, prev_exist: 1, ..Set::default() }).expect("update");
+        let update = SetOptions::new().dir(true).prev_exist(PrevExist::Exist);
+        client.keys().set_with("/dir", "", &update).wait().expect("update");
         told_as("update", true)
     };
-    let watcher = client.watch("/dir", &Watch { after_index: start, ..Watch::default() }).expect("a watcher");
-    let event = next(&watcher);
-    assert_eq!((event.action.as_str(), event.node.expect("a node").key.as_str()), (action, "/dir"));
+    let mut watcher = client.keys().watch_with("/dir", &WatchOptions::new().after_index(start)).expect("a watcher");
+    let event = next(&mut watcher);
+    assert_eq!((event.action_name(), text(event.node().expect("a node").key()).as_str()), (action, "/dir"));
 }
 
 #[test]
 fn hidden_keys_stay_hidden_from_a_watch_of_the_tree_also_in_history() {
     let server = EtcdServer::start();
-    let client = Client::of(&server.endpoint());
-    let start = client.set("/start", "").expect("set").index;
-    client.set("/t/_hidden", "x").expect("set");
-    client.set("/t/seen", "x").expect("set");
-    let watcher = client.watch("/t", &recursive_after(start)).expect("a watcher");
-    assert_eq!(next(&watcher).node.expect("a node").key, "/t/seen");
-    let hidden = client.watch("/t/_hidden", &Watch { after_index: start, ..Watch::default() }).expect("a watcher");
-    assert_eq!(next(&hidden).node.expect("a node").key, "/t/_hidden");
+    let client = client(&server.endpoint());
+    let start = client.keys().set("/start", "").wait().expect("set").index();
+    client.keys().set("/t/_hidden", "x").wait().expect("set");
+    client.keys().set("/t/seen", "x").wait().expect("set");
+    let mut watcher = client.keys().watch_with("/t", &recursive_after(start)).expect("a watcher");
+    assert_eq!(text(next(&mut watcher).node().expect("a node").key()), "/t/seen");
+    let mut hidden =
+        client.keys().watch_with("/t/_hidden", &WatchOptions::new().after_index(start)).expect("a watcher");
+    assert_eq!(text(next(&mut hidden).node().expect("a node").key()), "/t/_hidden");
 }
 
 #[test]
 fn the_removal_of_the_watched_key_or_directory_itself_is_one_event() {
     for (key, recursive) in [("/key", false), ("/key", true), ("/dir", true)] {
         let server = EtcdServer::start();
-        let client = Client::of(&server.endpoint());
-        let watcher = client.watch(key, &Watch { recursive, ..Watch::default() }).expect("a watcher");
+        let client = client(&server.endpoint());
+        let mut watcher = client.keys().watch_with(key, &WatchOptions::new().recursive(recursive)).expect("a watcher");
         let child = if key == "/dir" { "/dir/child" } else { key };
-        let (first, index) = first_event_of(&watcher, || {
-            client.set(child, "1").expect("set");
-            let delete = Delete { recursive: key == "/dir", ..Delete::default() };
-            client.delete_with(None, key, &delete).expect("delete");
-            client.set(child, "2").expect("set").index
+        let (first, index) = first_event_of(&mut watcher, || {
+            client.keys().set(child, "1").wait().expect("set");
+            let delete = DeleteOptions::new().recursive(key == "/dir");
+            client.keys().delete_with(key, &delete).wait().expect("delete");
+            client.keys().set(child, "2").wait().expect("set").index()
         });
-        let (removal, second) = (next(&watcher), next(&watcher));
-        let indexes = [first, removal, second].map(|event| event.index);
+        let (removal, second) = (next(&mut watcher), next(&mut watcher));
+        let indexes = [first, removal, second].map(|event| event.index());
         assert_eq!(indexes, [index - 2, index - 1, index], "{key}, recursive: {recursive}");
     }
 }
@@ -150,17 +152,17 @@ fn the_removal_of_the_watched_key_or_directory_itself_is_one_event() {
 #[test]
 fn a_deleted_directory_wakes_the_watches_below_it_and_not_those_beside_it() {
     let server = EtcdServer::start();
-    let client = Client::of(&server.endpoint());
-    client.set("/pfx/a/b", "x").expect("set");
-    let start = client.set("/pfxother/k", "x").expect("set").index;
-    client.delete_with(None, "/pfx", &Delete { recursive: true, ..Delete::default() }).expect("delete");
-    client.set("/pfxother/k", "y").expect("set");
-    let below = client.watch("/pfx/a/b", &Watch { after_index: start, ..Watch::default() }).expect("a watcher");
-    let event = next(&below);
+    let client = client(&server.endpoint());
+    client.keys().set("/pfx/a/b", "x").wait().expect("set");
+    let start = client.keys().set("/pfxother/k", "x").wait().expect("set").index();
+    client.keys().delete_with("/pfx", &DeleteOptions::new().recursive(true)).wait().expect("delete");
+    client.keys().set("/pfxother/k", "y").wait().expect("set");
+    let mut below = client.keys().watch_with("/pfx/a/b", &WatchOptions::new().after_index(start)).expect("a watcher");
+    let event = next(&mut below);
     let removed = removed_with("/pfx", "/pfx/a/b");
-    assert_eq!((event.action.as_str(), event.node.expect("a node").key.as_str()), ("delete", removed));
-    let beside = client.watch("/pfxother", &recursive_after(start)).expect("a watcher");
-    assert_eq!(next(&beside).action, "set", "etcd's history gives the deletion of /pfx here");
+    assert_eq!((event.action_name(), text(event.node().expect("a node").key()).as_str()), ("delete", removed));
+    let mut beside = client.keys().watch_with("/pfxother", &recursive_after(start)).expect("a watcher");
+    assert_eq!(next(&mut beside).action_name(), "set", "etcd's history gives the deletion of /pfx here");
 }
 
 /// Writes 2400 events that concern no watch, at most 1600 a second: a watch needs 200 ms to check the history of 1000.
@@ -168,7 +170,7 @@ fn write_a_burst(client: &Client) {
     let write = || {
         for _ in 0..600 {
             let started = Instant::now();
-            client.set("/noise", "x").expect("set");
+            client.keys().set("/noise", "x").wait().expect("set");
             thread::sleep(Duration::from_micros(2500).saturating_sub(started.elapsed()));
         }
     };
@@ -185,22 +187,22 @@ mod slow {
     fn a_burst_of_three_thousand_events_arrives_complete_and_in_order() {
         const COUNT: usize = 3000;
         let server = EtcdServer::start();
-        let client = Client::of(&server.endpoint());
+        let client = client(&server.endpoint());
         for stream in [true, false] {
-            let start = client.set("/start", "").expect("set").index;
-            let options = Watch { stream, ..recursive_after(start) };
-            let watcher = client.watch("/burst", &options).expect("a watcher");
+            let start = client.keys().set("/start", "").wait().expect("set").index();
+            let options = recursive_after(start).stream(stream);
+            let mut watcher = client.keys().watch_with("/burst", &options).expect("a watcher");
             let read = AtomicUsize::new(0);
             thread::scope(|scope| {
                 scope.spawn(|| {
                     for number in 0..COUNT {
-                        assert_eq!(next(&watcher).value(), number.to_string(), "stream: {stream}");
+                        assert_eq!(next(&mut watcher).value_text(), number.to_string(), "stream: {stream}");
                         read.fetch_add(1, Ordering::Relaxed);
                     }
                 });
                 for number in 0..COUNT {
                     wait_until("the reader keeps up", || number < read.load(Ordering::Relaxed) + NEAR);
-                    client.set(&format!("/burst/{}", number % 7), &number.to_string()).expect("set");
+                    client.keys().set(&format!("/burst/{}", number % 7), number.to_string()).wait().expect("set");
                 }
             });
         }
@@ -211,14 +213,14 @@ mod slow {
         const WRITERS: usize = 16;
         const EACH: usize = 250;
         let server = EtcdServer::start();
-        let client = Client::of(&server.endpoint());
-        let start = client.set("/start", "").expect("set").index;
-        let watcher = client.watch("/burst", &recursive_after(start)).expect("a watcher");
+        let client = client(&server.endpoint());
+        let start = client.keys().set("/start", "").wait().expect("set").index();
+        let mut watcher = client.keys().watch_with("/burst", &recursive_after(start)).expect("a watcher");
         let (written, read) = (AtomicUsize::new(0), AtomicUsize::new(0));
         let indexes = thread::scope(|scope| {
             let reader = scope.spawn(|| {
                 let index = |_| {
-                    let index = next(&watcher).node.expect("a node").modified_index;
+                    let index = next(&mut watcher).node().expect("a node").modified_index();
                     read.fetch_add(1, Ordering::Relaxed);
                     index
                 };
@@ -231,7 +233,7 @@ mod slow {
                         wait_until("the reader keeps up", || {
                             written.load(Ordering::Relaxed) < read.load(Ordering::Relaxed) + NEAR
                         });
-                        client.set(&format!("/burst/{writer}"), &number.to_string()).expect("set");
+                        client.keys().set(&format!("/burst/{writer}"), number.to_string()).wait().expect("set");
                         written.fetch_add(1, Ordering::Relaxed);
                     }
                 });
@@ -244,23 +246,23 @@ mod slow {
     #[test]
     fn a_reader_that_is_too_slow_is_told_and_sees_no_gap() {
         let server = EtcdServer::start();
-        let client = Client::of(&server.endpoint());
-        let watcher = client.watch("/slow", &Watch { recursive: true, ..Watch::default() }).expect("a watcher");
-        let (first, _) = first_event_of(&watcher, || client.set("/slow/k", "first").expect("set"));
+        let client = client(&server.endpoint());
+        let mut watcher = client.keys().watch_with("/slow", &WatchOptions::new().recursive(true)).expect("a watcher");
+        let (first, _) = first_event_of(&mut watcher, || client.keys().set("/slow/k", "first").wait().expect("set"));
         // More than the queue here and the buffers between can hold, and then more than the history there.
         let value = "x".repeat(64 << 10);
         for number in 0..480 {
-            client.set(&format!("/slow/{number}"), &value).expect("set");
+            client.keys().set(&format!("/slow/{number}"), &value).wait().expect("set");
         }
         for _ in 0..1100 {
-            client.set("/noise", "x").expect("set");
+            client.keys().set("/noise", "x").wait().expect("set");
         }
         server.oracle().forget_before(server.oracle().index());
-        let mut last = first.node.expect("a node").modified_index;
+        let mut last = first.node().expect("a node").modified_index();
         let failure = loop {
-            match watcher.next_within(PATIENCE_MS) {
+            match watcher.next().timeout(PATIENCE).wait() {
                 Ok(event) => {
-                    let index = event.node.expect("a node").modified_index;
+                    let index = event.node().expect("a node").modified_index();
                     assert_eq!(index, last + 1, "a gap");
                     last = index;
                 }
@@ -268,13 +270,13 @@ mod slow {
             }
         };
         assert_eq!(
-            (failure.status, failure.api_code),
-            (ETCD_ERR_API, ETCD_API_EVENT_INDEX_CLEARED),
+            (failure.kind(), failure.api_code()),
+            (ErrorKind::Api, Some(ApiCode::EVENT_INDEX_CLEARED)),
             "after {last}: {failure:?}"
         );
-        assert!(failure.api_index > last + 1000, "the index to go on from: {failure:?}");
-        let again = watcher.next_within(PATIENCE_MS).expect_err("still cleared");
-        assert_eq!(again.api_code, ETCD_API_EVENT_INDEX_CLEARED, "it does not jump over the gap by itself");
+        assert!(failure.api_index() > Some(last + 1000), "the index to go on from: {failure:?}");
+        let again = watcher.next().timeout(PATIENCE).wait().expect_err("still cleared");
+        assert_eq!(again.api_code(), Some(ApiCode::EVENT_INDEX_CLEARED), "it does not jump over the gap by itself");
     }
 
     // etcd 3.4 does not end a stream that it has dropped.
@@ -283,17 +285,18 @@ mod slow {
         const COUNT: usize = 450;
         for idle_timeout_ms in [10_000, 0] {
             let server = EtcdServer::start();
-            let client = Client::of(&server.endpoint());
+            let client = client(&server.endpoint());
             let key = format!("/dropped-{idle_timeout_ms}");
-            let options = Watch { recursive: true, idle_timeout_ms, ..Watch::default() };
-            let watcher = client.watch(&key, &options).expect("a watcher");
-            first_event_of(&watcher, || client.set(&format!("{key}/k"), "first").expect("set"));
+            let options = WatchOptions::new().recursive(true).idle_timeout(ms(idle_timeout_ms));
+            let mut watcher = client.keys().watch_with(&key, &options).expect("a watcher");
+            first_event_of(&mut watcher, || client.keys().set(&format!("{key}/k"), "first").wait().expect("set"));
             // More than the queue here and the buffers between can hold, and less than the history there.
             let value = "x".repeat(64 << 10);
-            let written =
-                (0..COUNT).map(|number| client.set(&format!("{key}/{}", number % 8), &value).expect("set").index);
+            let written = (0..COUNT)
+                .map(|number| client.keys().set(&format!("{key}/{}", number % 8), &value).wait().expect("set").index());
             let written: Vec<_> = written.collect();
-            let read: Vec<_> = (0..COUNT).map(|_| next(&watcher).node.expect("a node").modified_index).collect();
+            let read: Vec<_> =
+                (0..COUNT).map(|_| next(&mut watcher).node().expect("a node").modified_index()).collect();
             assert_eq!(read, written, "idle timeout: {idle_timeout_ms}");
         }
     }
@@ -301,59 +304,57 @@ mod slow {
     #[test]
     fn history_that_is_gone_is_an_error_with_the_index_or_a_resync() {
         let server = EtcdServer::start();
-        let client = Client::of(&server.endpoint());
-        client.set("/r/b/deep", "2").expect("set");
-        client.set("/r/a", "1").expect("set");
+        let client = client(&server.endpoint());
+        client.keys().set("/r/b/deep", "2").wait().expect("set");
+        client.keys().set("/r/a", "1").wait().expect("set");
         for number in 0..1100 {
-            client.set("/noise", &number.to_string()).expect("set");
+            client.keys().set("/noise", number.to_string()).wait().expect("set");
         }
-        let current = client.get("/r/a").expect("get").index;
+        let current = client.keys().get("/r/a").wait().expect("get").index();
         server.oracle().forget_before(current);
-        let strict = client.watch("/r", &recursive_after(1)).expect("a watcher");
-        let failure = strict.next_within(PATIENCE_MS).expect_err("cleared");
+        let mut strict = client.keys().watch_with("/r", &recursive_after(1)).expect("a watcher");
+        let failure = strict.next().timeout(PATIENCE).wait().expect_err("cleared");
         assert_eq!(
-            (failure.status, failure.api_code, failure.api_index),
-            (ETCD_ERR_API, ETCD_API_EVENT_INDEX_CLEARED, current)
+            (failure.kind(), failure.api_code(), failure.api_index()),
+            (ErrorKind::Api, Some(ApiCode::EVENT_INDEX_CLEARED), Some(current))
         );
 
-        let watcher = client.watch("/r", &Watch { resync: true, ..recursive_after(1) }).expect("a watcher");
-        let state = next(&watcher);
-        assert_eq!((state.action.as_str(), state.action_number, state.index), ("resync", ETCD_ACTION_RESYNC, current));
-        let children = state.node.expect("a node").children;
-        let keys: Vec<_> = children.iter().map(|child| child.key.as_str()).collect();
+        let mut watcher = client.keys().watch_with("/r", &recursive_after(1).resync(true)).expect("a watcher");
+        let state = next(&mut watcher);
+        assert_eq!((state.action_name(), state.action(), state.index()), ("resync", Action::Resync, current));
+        let children: Vec<_> = state.node().expect("a node").children().collect();
+        let keys: Vec<_> = children.iter().map(|child| text(child.key())).collect();
         assert_eq!(keys, ["/r/a", "/r/b"]);
-        assert_eq!(children[1].children[0].value, "2", "recursive as the watch");
-        client.set("/r/a", "3").expect("set");
-        assert_eq!(next(&watcher).value(), "3", "the watch goes on from the state");
+        assert_eq!(text(children[1].children().next().expect("a child").value()), "2", "recursive as the watch");
+        client.keys().set("/r/a", "3").wait().expect("set");
+        assert_eq!(next(&mut watcher).value_text(), "3", "the watch goes on from the state");
 
-        let nothing = client.watch("/absent", &Watch { resync: true, ..recursive_after(1) }).expect("a watcher");
-        let state = next(&nothing);
-        assert_eq!(
-            (state.action_number, state.node.is_none(), state.index >= current),
-            (ETCD_ACTION_RESYNC, true, true)
-        );
+        let mut nothing = client.keys().watch_with("/absent", &recursive_after(1).resync(true)).expect("a watcher");
+        let state = next(&mut nothing);
+        assert_eq!((state.action(), state.node().is_none(), state.index() >= current), (Action::Resync, true, true));
     }
 
     #[test]
     fn a_quiet_watch_on_a_busy_store_outlives_the_history_and_a_restart() {
         let server = EtcdServer::start();
-        let client = Client::of(&server.endpoint());
-        let watcher = client.watch("/quiet", &Watch { idle_timeout_ms: 1000, ..Watch::default() }).expect("a watcher");
-        let (first, _) = first_event_of(&watcher, || client.set("/quiet", "first").expect("set"));
-        assert_eq!(first.value(), "first");
+        let client = client(&server.endpoint());
+        let mut watcher =
+            client.keys().watch_with("/quiet", &WatchOptions::new().idle_timeout(ms(1000))).expect("a watcher");
+        let (first, _) = first_event_of(&mut watcher, || client.keys().set("/quiet", "first").wait().expect("set"));
+        assert_eq!(first.value_text(), "first");
         let mut positions = Vec::new();
         for round in 0..6 {
             positions.push(server.oracle().index());
             for number in 0..400 {
-                client.set("/noise", &format!("{round}-{number}")).expect("set");
+                client.keys().set("/noise", format!("{round}-{number}")).wait().expect("set");
             }
             // It is time itself that matters: a store that moves 400 events in a second and a half.
             thread::sleep(Duration::from_millis(1500));
         }
         server.oracle().forget_before(positions[3]);
         server.restart();
-        client.set("/quiet", "second").expect("set");
-        assert_eq!(next(&watcher).value(), "second", "2400 events of others later");
+        client.keys().set("/quiet", "second").wait().expect("set");
+        assert_eq!(next(&mut watcher).value_text(), "second", "2400 events of others later");
     }
 
     #[test]
@@ -362,12 +363,13 @@ mod slow {
             return;
         }
         let server = EtcdServer::start();
-        let client = Client::of(&server.endpoint());
-        let watcher = client.watch("/quiet", &Watch { idle_timeout_ms: 3000, ..Watch::default() }).expect("a watcher");
-        first_event_of(&watcher, || client.set("/quiet", "first").expect("set"));
+        let client = client(&server.endpoint());
+        let mut watcher =
+            client.keys().watch_with("/quiet", &WatchOptions::new().idle_timeout(ms(3000))).expect("a watcher");
+        first_event_of(&mut watcher, || client.keys().set("/quiet", "first").wait().expect("set"));
         // Three watchers: the watch, its subscription to the store's index, and its check. Slow writes make a check due.
         wait_until("the watch checks the history", || {
-            client.set("/noise", "x").expect("set");
+            client.keys().set("/noise", "x").wait().expect("set");
             thread::sleep(Duration::from_millis(30));
             watchers_of(&server) >= 3
         });
@@ -375,27 +377,28 @@ mod slow {
         // The last check concludes from 200 ms of silence, so it needs this time.
         thread::sleep(Duration::from_millis(500));
         server.restart();
-        client.set("/quiet", "second").expect("set");
-        assert_eq!(next(&watcher).value(), "second");
+        client.keys().set("/quiet", "second").wait().expect("set");
+        assert_eq!(next(&mut watcher).value_text(), "second");
     }
 
     #[test]
     fn a_quiet_watch_outlives_a_burst_that_is_longer_than_the_history_and_a_restart() {
         let server = EtcdServer::start();
-        let client = Client::of(&server.endpoint());
-        let watcher = client.watch("/quiet", &Watch { idle_timeout_ms: 3000, ..Watch::default() }).expect("a watcher");
-        let (first, _) = first_event_of(&watcher, || client.set("/quiet", "first").expect("set"));
-        assert_eq!(first.value(), "first");
+        let client = client(&server.endpoint());
+        let mut watcher =
+            client.keys().watch_with("/quiet", &WatchOptions::new().idle_timeout(ms(3000))).expect("a watcher");
+        let (first, _) = first_event_of(&mut watcher, || client.keys().set("/quiet", "first").wait().expect("set"));
+        assert_eq!(first.value_text(), "first");
         // The pauses between two looks at the member must have become long: it is time itself that matters.
         thread::sleep(Duration::from_millis(8500));
         write_a_burst(&client);
-        client.set("/quiet", "second").expect("set");
-        assert_eq!(next(&watcher).value(), "second", "its stream was never broken");
+        client.keys().set("/quiet", "second").wait().expect("set");
+        assert_eq!(next(&mut watcher).value_text(), "second", "its stream was never broken");
         thread::sleep(Duration::from_millis(3500));
         write_a_burst(&client);
         thread::sleep(Duration::from_millis(500));
         server.restart();
-        client.set("/quiet", "third").expect("set");
-        assert_eq!(next(&watcher).value(), "third", "it was moved along during the burst");
+        client.keys().set("/quiet", "third").wait().expect("set");
+        assert_eq!(next(&mut watcher).value_text(), "third", "it was moved along during the burst");
     }
 }

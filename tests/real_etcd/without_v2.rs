@@ -1,8 +1,11 @@
 //! What is different by nature on servers without the v2 API (`ETCD_TEST_SERVER=3.7`): all of it is told here, and the tests
 //! are the same.
 
-use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
-use etcd_test_harness::{Client, Node};
+use std::time::{SystemTime, UNIX_EPOCH};
+
+use etcd_client::keys::Node;
+use etcd_client::{Client, Protocol};
+use etcd_test_clients::text;
 use etcd_test_support::{Api, Oracle, report_skip};
 
 pub(crate) fn is_v3() -> bool {
@@ -10,8 +13,8 @@ pub(crate) fn is_v3() -> bool {
 }
 
 /// The protocol that a client would choose.
-pub(crate) fn protocol() -> i32 {
-    if is_v3() { ETCD_PROTOCOL_V3 } else { ETCD_PROTOCOL_V2 }
+pub(crate) fn protocol() -> Protocol {
+    if is_v3() { Protocol::V3 } else { Protocol::V2 }
 }
 
 /// Why a test has nothing to look at there.
@@ -35,26 +38,31 @@ pub(crate) const WRITES_WITHOUT_A_DECISION: Reason = Reason("members do not coun
 pub(crate) const ONE_CONNECTION_PER_WATCH: Reason =
     Reason("all watches share a stream of HTTP/2, whose member is asked over that very connection");
 pub(crate) const GUESTS: Reason = Reason("who is nobody may do nothing, where v2 has the role guest");
-pub(crate) const STATISTICS: Reason = Reason("etcd has no such statistics: ETCD_ERR_UNSUPPORTED says so");
+pub(crate) const STATISTICS: Reason = Reason("etcd has no such statistics: ErrorKind::Unsupported says so");
 
 /// A set over a file recreates it on v2; on v3 the key stays the one that it was.
-pub(crate) fn created_by_a_set(before: &Node, set: &Node) -> u64 {
-    if is_v3() { before.created_index } else { set.modified_index }
+pub(crate) fn created_by_a_set(before: Node<'_>, set: Node<'_>) -> u64 {
+    if is_v3() { before.created_index() } else { set.modified_index() }
 }
 
 /// v2 tells to the nanosecond when a key ends, v3 how many whole seconds are left.
-pub(crate) fn is_same_end(one: Option<(i64, i32)>, other: Option<(i64, i32)>) -> bool {
+pub(crate) fn is_same_end(one: Option<SystemTime>, other: Option<SystemTime>) -> bool {
     match (one, other) {
-        (Some((one, _)), Some((other, _))) if is_v3() => (one - other).abs() <= 2,
+        (Some(one), Some(other)) if is_v3() => unix_seconds(one).abs_diff(unix_seconds(other)) <= 2,
         _ => one == other,
     }
 }
 
+pub(crate) fn unix_seconds(time: SystemTime) -> u64 {
+    time.duration_since(UNIX_EPOCH).expect("after 1970").as_secs()
+}
+
 /// In-order keys are named by the index of their creation; on v3 that is known only afterwards, and the name is not above it.
-pub(crate) fn is_named_by_its_index(node: &Node) -> bool {
-    let name = node.key.rsplit('/').next().unwrap_or_default();
+pub(crate) fn is_named_by_its_index(node: Node<'_>) -> bool {
+    let key = text(node.key());
+    let name = key.rsplit('/').next().unwrap_or_default();
     let number: u64 = name.parse().expect("a number");
-    name.len() == 20 && if is_v3() { number <= node.created_index } else { number == node.created_index }
+    name.len() == 20 && if is_v3() { number <= node.created_index() } else { number == node.created_index() }
 }
 
 /// The action of an event: v3 does not say with which conditions a key was changed.
@@ -77,7 +85,7 @@ pub(crate) fn removed_with<'a>(directory: &'a str, watched: &'a str) -> &'a str 
 /// happened, and what a test looks at is later.
 pub(crate) fn let_it_find_out(client: &Client) {
     if is_v3() {
-        client.get("/").expect("a healthy cluster");
+        client.keys().get("/").wait().expect("a healthy cluster");
     }
 }
 

@@ -7,9 +7,8 @@ mod users;
 
 use std::fmt::Debug;
 
-use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
-use etcd_test_harness::capi::status::ETCD_NOT_APPLIED;
-use etcd_test_harness::{Config, Failure};
+use etcd_client::{ApiCode, Config, Error, ErrorKind, Outcome, Protocol};
+use etcd_test_clients::PATIENT;
 use etcd_test_support::{EtcdServer, EtcdServerBuilder};
 
 fn builder() -> EtcdServerBuilder {
@@ -17,11 +16,15 @@ fn builder() -> EtcdServerBuilder {
 }
 
 fn config(server: &EtcdServer) -> Config {
-    Config::new(&[server.endpoint()]).protocol(ETCD_PROTOCOL_V3).patient()
+    etcd_test_clients::config(&[server.endpoint()]).protocol(Protocol::V3).request_timeout(PATIENT)
 }
 
 #[track_caller]
-fn refused(result: Result<impl Debug, Failure>, status: i32, code: i32) {
+fn refused(result: Result<impl Debug, Error>, kind: ErrorKind, code: ApiCode) {
     let failure = result.expect_err("a refusal");
-    assert_eq!((failure.status, failure.api_code, failure.outcome), (status, code, ETCD_NOT_APPLIED), "{failure:?}");
+    assert_eq!(
+        (failure.kind(), failure.api_code(), failure.outcome()),
+        (kind, Some(code), Outcome::NotApplied),
+        "{failure:?}"
+    );
 }

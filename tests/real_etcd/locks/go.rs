@@ -3,7 +3,8 @@
 use std::io::{BufRead, BufReader};
 use std::process::{Child, Stdio};
 
-use etcd_test_harness::capi::status::*;
+use etcd_client::ErrorKind;
+use etcd_test_clients::KeysText;
 use etcd_test_support::child_process::{signal, spawn_for_life};
 use etcd_test_support::etcd_program::etcd_tool;
 use etcd_test_support::wait_until;
@@ -24,15 +25,15 @@ fn etcdctl_lock_and_elect_take_turns_with_ours() {
         let (lock, session) = (etcd.hold("first"), etcd.session());
         let mut theirs = etcdctl(&etcd, &arguments);
         etcd.wait_for_values(&["first", value]);
-        let waiter = etcd.enqueue(&session, "last");
-        lock.release(None).expect("released");
+        let mut waiter = etcd.enqueue(&session, "last");
+        lock.release().wait().expect("released");
         let mut lines = BufReader::new(theirs.stdout.take().expect("a pipe")).lines();
         let key = lines.next().expect("etcdctl wins").expect("text");
-        assert_eq!(etcd.client.lock_holder(None, NAME).expect("a holder").keys(), [key]);
-        assert_waits(&waiter);
+        assert_eq!(etcd.client.lock_holder(NAME).wait().expect("a holder").kvs.keys_text(), [key]);
+        assert_waits(&mut waiter);
         signal(&theirs, libc::SIGINT);
         theirs.wait().expect("etcdctl ends");
-        won(&waiter).release(None).expect("released");
+        won(waiter).release().wait().expect("released");
     }
 }
 
@@ -48,7 +49,8 @@ fn a_mutex_waits_for_ours_and_an_election_names_our_leader() {
     assert!(!mutex.is_finished());
     drop(lock);
     mutex.join().expect("the mutex is locked");
-    assert_eq!(fails(etcd.session().try_lock(None, NAME, ""), ETCD_ERR_LOCKED).kv.expect("a holder").lease, lease);
+    let failure = fails(try_to_lock(&etcd.session(), ""), ErrorKind::Locked);
+    assert_eq!(failure.kv().expect("a holder").lease(), Some(lease));
 }
 
 #[test]
@@ -57,7 +59,7 @@ fn the_key_of_a_short_or_negative_lease_is_that_of_a_mutex() {
     for lease in [0xab, -0xab] {
         etcd.oracle.ask("/v3/lease/grant", &json!({"ID": lease, "TTL": 600}));
         etcd.oracle.ask("/v3/lock/lock", &json!({"name": "am9i", "lease": lease}));
-        let session = etcd.client.resume_session(None, lease).expect("resumed");
-        session.try_lock(None, NAME, "").expect("the mutex's entry").release(None).expect("released");
+        let session = etcd.client.resume_session(lease).wait().expect("resumed");
+        try_to_lock(&session, "").expect("the mutex's entry").release().wait().expect("released");
     }
 }

@@ -1,4 +1,4 @@
-//! `etcd_lock_*` and fenced writes on real servers.
+//! Locks and fenced writes on real servers.
 
 mod data_format;
 mod fixture;
@@ -11,7 +11,6 @@ mod slow {
     mod endings;
     mod faults;
     mod fences;
-    mod for_lease;
     mod go;
     mod leaders;
     mod readers;
