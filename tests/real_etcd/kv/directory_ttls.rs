@@ -3,33 +3,52 @@
 
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::thread;
+use std::time::{Duration, SystemTime};
 
-use etcd_test_harness::capi::keys::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST};
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Delete, Failure, Get, KvGet, Node, Response, Set, Txn, Watch, Watcher};
+use etcd_client::keys::{self, CreateInOrderOptions, Node, PrevExist, Response, SetOptions};
+use etcd_client::kv::{GetOptions, Txn};
+use etcd_client::{ApiCode, Client, ErrorKind, Result};
+use etcd_test_clients::{KeysText, ValueText, text};
 use etcd_test_support::wait_until;
 
-use crate::kv::store::{Store, assert_names, config, not_applied, refused, with_lease};
+use crate::kv::store::{Store, assert_names, client_of, config, not_applied, refused, with_lease};
 
-fn ttl(seconds: i64) -> Set<'static> {
-    Set { ttl_ms: Some(1000 * seconds), ..Set::default() }
+fn ttl(seconds: u64) -> SetOptions {
+    SetOptions::new().ttl(Duration::from_secs(seconds))
 }
 
-fn make(client: &Client, key: &str, seconds: i64) -> Result<Response, Failure> {
-    client.set_with(None, key, "", &Set { dir: true, ..ttl(seconds) })
+fn make(client: &Client, key: &str, seconds: u64) -> Result<Response> {
+    client.keys().set_with(key, "", &ttl(seconds).dir(true)).wait()
 }
 
-fn update(client: &Client, key: &str, seconds: Option<i64>) -> Result<Response, Failure> {
-    let options = seconds.map_or(Set::default(), ttl);
-    client.set_with(None, key, "", &Set { dir: true, prev_exist: ETCD_PREV_EXIST, ..options })
+fn update(client: &Client, key: &str, seconds: Option<u64>) -> Result<Response> {
+    let options = seconds.map_or_else(SetOptions::new, ttl);
+    client.keys().set_with(key, "", &options.dir(true).prev_exist(PrevExist::Exist)).wait()
 }
 
-fn node(result: Result<Response, Failure>) -> Node {
-    result.expect("a response").node.expect("a node")
+fn node(response: &Response) -> Node<'_> {
+    response.node().expect("a node")
 }
 
+fn ttl_of(result: Result<Response>) -> Option<i64> {
+    node(&result.expect("a response")).ttl_seconds()
+}
+
+fn expiration_of(result: Result<Response>) -> Option<SystemTime> {
+    node(&result.expect("a response")).expiration()
+}
+
+/// All that a response tells about its file.
+fn file_of(result: Result<Response>) -> serde_json::Value {
+    let json = result.expect("a response").to_json().expect("JSON");
+    let file = serde_json::from_str::<serde_json::Value>(&json).expect("JSON")["node"].take();
+    assert!(file["value"].is_string(), "{json}");
+    file
+}
+
+/// It is 0 for a permanent key, as in the oracle.
 fn lease_of(store: &Store, flat: &str) -> i64 {
-    store.kv().get(flat).expect("a get").kv().lease
+    store.kv().get(flat).wait().expect("a get").kvs[0].lease().unwrap_or(0)
 }
 
 fn keys_on(store: &Store, lease: i64) -> Vec<String> {
@@ -37,90 +56,98 @@ fn keys_on(store: &Store, lease: i64) -> Vec<String> {
     attached.map(|kv| kv.key.escape_ascii().to_string()).collect()
 }
 
-fn watch(store: &Store, key: &str) -> Watcher {
+fn watch(store: &Store, key: &str) -> keys::Watcher {
     let after_index = store.oracle.revision().unsigned_abs();
-    store.client.watch(key, &Watch { recursive: true, after_index, ..Watch::default() }).expect("a watcher")
+    store
+        .client
+        .keys()
+        .watch_with(key, &keys::WatchOptions::new().recursive(true).after_index(after_index))
+        .expect("a watcher")
 }
 
-fn next(watcher: &Watcher) -> String {
-    let event = watcher.next_within(30_000).expect("an event");
-    format!("{} {}", event.action, event.node.expect("a node").key)
+fn next(watcher: &mut keys::Watcher) -> String {
+    let event = watcher.next().timeout(Duration::from_secs(30)).wait().expect("an event");
+    format!("{} {}", event.action_name(), text(node(&event).key()))
 }
 
 /// The keys that show a TTL in a recursive listing.
-fn expiring(node: &Node) -> Vec<&str> {
-    let own = node.expiration.map(|_| node.key.as_str());
-    own.into_iter().chain(node.children.iter().flat_map(expiring)).collect()
+fn expiring(node: Node<'_>) -> Vec<String> {
+    let own = node.expiration().map(|_| text(node.key()));
+    own.into_iter().chain(node.children().flat_map(expiring)).collect()
 }
 
 #[test]
 fn every_kind_of_write_leaves_its_key_on_the_lease_of_the_directory() {
     let store = Store::empty();
     let client = &store.client;
-    assert_eq!(node(make(client, "/up/d", 600)).ttl, 600);
+    assert_eq!(ttl_of(make(client, "/up/d", 600)), Some(600));
     // A series of overwrites takes a shorter way.
     for _ in 0..10 {
-        assert_eq!(node(client.set("/up/d/set", "v")).expiration, None);
+        assert_eq!(expiration_of(client.keys().set("/up/d/set", "v").wait()), None);
     }
     for key in ["/up/d/_hidden", "/up/d/a/created", "/up/d/b/c/d/deep", "/up/d/swapped", "/up/d/updated"] {
-        client.create(key, "v").expect("a create");
+        client.keys().create(key, "v").wait().expect("a create");
     }
-    client.update("/up/d/updated", "w").expect("an update");
-    client.set_with(None, "/up/d/swapped", "w", &Set { prev_value: Some("v"), ..Set::default() }).expect("a swap");
-    client.set_with(None, "/up/d/empty", "", &Set { dir: true, ..Set::default() }).expect("a directory");
+    client.keys().update("/up/d/updated", "w").wait().expect("an update");
+    client.keys().set_with("/up/d/swapped", "w", &SetOptions::new().prev_value("v")).wait().expect("a swap");
+    client.keys().set_with("/up/d/empty", "", &SetOptions::new().dir(true)).wait().expect("a directory");
     update(client, "/up/d/empty", None).expect("an update of that");
-    client.set_with(None, "/up/d/no-longer", "v", &ttl(60)).expect("a TTL of its own");
-    client.set("/up/d/no-longer", "v").expect("and none");
-    client.set_with(None, "/up/d/own/file", "v", &ttl(60)).expect("a TTL of its own");
+    client.keys().set_with("/up/d/no-longer", "v", &ttl(60)).wait().expect("a TTL of its own");
+    client.keys().set("/up/d/no-longer", "v").wait().expect("and none");
+    client.keys().set_with("/up/d/own/file", "v", &ttl(60)).wait().expect("a TTL of its own");
     // Each producer finds that the other has appended, and offers several names.
-    let other = config(&store.server).build();
-    client.create_in_order("/elsewhere", "v", None).expect("an append");
+    let other = client_of(&store.server);
+    client.keys().create_in_order("/elsewhere", "v").wait().expect("an append");
     for producer in [client, &other, client, &other] {
-        producer.create_in_order("/up/d/jobs", "v", None).expect("an append");
-        producer.create_in_order("/up/d", "v", None).expect("an append");
-        producer.create_in_order("/elsewhere", "v", None).expect("an append");
+        producer.keys().create_in_order("/up/d/jobs", "v").wait().expect("an append");
+        producer.keys().create_in_order("/up/d", "v").wait().expect("an append");
+        producer.keys().create_in_order("/elsewhere", "v").wait().expect("an append");
     }
-    let rooted = config(&store.server).v3_root("/up/d").build();
+    let rooted = Client::new(config(&store.server).set("v3_root", "/up/d")).expect("a client");
     for key in ["/rooted", "/x/rooted", "/y/z/rooted"] {
-        rooted.set(key, "v").expect("a set below a root");
+        rooted.keys().set(key, "v").wait().expect("a set below a root");
     }
 
-    let listing = node(client.get_with(None, "/up", &Get { recursive: true, ..Get::default() }));
-    assert_eq!(expiring(&listing), ["/up/d", "/up/d/own/file"]);
-    assert_eq!(node(client.get("/up/d/set")).expiration, None);
-    assert_eq!(node(client.get("/up/d/empty")).expiration, None);
+    let listing = client.keys().get_with("/up", &keys::GetOptions::new().recursive(true)).wait().expect("a listing");
+    assert_eq!(expiring(node(&listing)), ["/up/d", "/up/d/own/file"]);
+    assert_eq!(expiration_of(client.keys().get("/up/d/set").wait()), None);
+    assert_eq!(expiration_of(client.keys().get("/up/d/empty").wait()), None);
 
-    let watchers = ["/up", "/up/d/set"].map(|key| watch(&store, key));
+    let mut watchers = ["/up", "/up/d/set"].map(|key| watch(&store, key));
     store.oracle.revoke(lease_of(&store, "/up/d/"));
-    client.set("/up/end", "v").expect("a set");
-    assert_eq!([next(&watchers[0]), next(&watchers[0])], ["expire /up/d", "create /up/end"]);
-    assert_eq!(next(&watchers[1]), "expire /up/d/set");
-    assert_eq!(store.kv().get_with("/up/d", &KvGet::prefix()).expect("a get").keys(), ["/up/d/own/file"]);
+    client.keys().set("/up/end", "v").wait().expect("a set");
+    assert_eq!([next(&mut watchers[0]), next(&mut watchers[0])], ["expire /up/d", "create /up/end"]);
+    assert_eq!(next(&mut watchers[1]), "expire /up/d/set");
+    assert_eq!(
+        store.kv().get_with("/up/d", &GetOptions::new().prefix(true)).wait().expect("a get").kvs.keys_text(),
+        ["/up/d/own/file"]
+    );
 }
 
 #[test]
 fn a_ttl_is_added_changed_and_removed_for_the_whole_tree() {
     let store = Store::with(&["/d/without/markers"]);
     let client = &store.client;
-    client.set_with(None, "/d/own", "v", &ttl(60)).expect("a set");
-    client.set("/d/plain", "v").expect("a set");
+    client.keys().set_with("/d/own", "v", &ttl(60)).wait().expect("a set");
+    client.keys().set("/d/plain", "v").wait().expect("a set");
     let plain = ["/d/", "/d/plain", "/d/without/", "/d/without/markers"];
-    let watcher = watch(&store, "/d");
-    let of_child = watch(&store, "/d/plain");
+    let mut watcher = watch(&store, "/d");
+    let mut of_child = watch(&store, "/d/plain");
     let mut leases = Vec::new();
     for (before, after) in [(0, Some(600)), (600, Some(900)), (900, Some(300)), (300, None)] {
         let response = update(client, "/d", after).expect("an update");
-        assert_eq!(response.action, "update");
-        assert!((before - 30..=before).contains(&response.prev_node.expect("a node").ttl), "{before}");
-        assert_eq!(response.node.expect("a node").ttl, after.unwrap_or(0));
+        assert_eq!(response.action_name(), "update");
+        let previous = response.prev_node().expect("a node").ttl_seconds().unwrap_or(0);
+        assert!((before - 30..=before).contains(&previous), "{before}");
+        assert_eq!(node(&response).ttl_seconds(), after.map(u64::cast_signed));
         let lease = lease_of(&store, "/d/");
         assert_eq!(keys_on(&store, lease), plain);
         assert!(!leases.contains(&lease) && (lease == 0) == after.is_none());
         leases.push(lease);
-        assert_eq!(next(&watcher), "update /d");
+        assert_eq!(next(&mut watcher), "update /d");
     }
-    client.delete("/d/plain").expect("a delete");
-    assert_eq!([next(&watcher), next(&of_child)], ["delete /d/plain"; 2]);
+    client.keys().delete("/d/plain").wait().expect("a delete");
+    assert_eq!([next(&mut watcher), next(&mut of_child)], ["delete /d/plain"; 2]);
     assert_eq!(store.content(), "/d/= /d/own=v /d/without/= /d/without/markers=old");
 }
 
@@ -129,28 +156,29 @@ fn the_same_ttl_again_moves_nothing_and_only_an_update_is_an_event() {
     let store = Store::empty();
     let client = &store.client;
     make(client, "/d", 600).expect("a directory");
-    let child = node(client.set("/d/a", "v"));
+    let child = file_of(client.keys().set("/d/a", "v").wait());
     let lease = lease_of(&store, "/d/");
-    let watcher = watch(&store, "/d");
-    let refresh = Set { refresh: true, prev_exist: ETCD_PREV_EXIST, ..ttl(600) };
-    for options in [refresh, Set { dir: true, ..refresh }] {
-        assert_eq!(node(client.set_with(None, "/d", "", &options)).ttl, 600);
+    let mut watcher = watch(&store, "/d");
+    let refresh = ttl(600).refresh(true).prev_exist(PrevExist::Exist);
+    for options in [refresh.clone(), refresh.dir(true)] {
+        assert_eq!(ttl_of(client.keys().set_with("/d", "", &options).wait()), Some(600));
     }
-    let updated = node(update(client, "/d", Some(600)));
-    let event = watcher.next_within(30_000).expect("an event");
-    assert_eq!(event.action, "update");
-    let event = event.node.expect("a node");
-    assert_eq!((event.key.as_str(), event.modified_index), ("/d", updated.modified_index));
-    assert!(event.ttl > 570, "{event:?}");
-    assert_eq!((lease_of(&store, "/d/"), node(client.get("/d/a"))), (lease, child));
+    let updated = update(client, "/d", Some(600)).expect("an update");
+    let event = watcher.next().timeout(Duration::from_secs(30)).wait().expect("an event");
+    assert_eq!(event.action_name(), "update");
+    let event = node(&event);
+    assert_eq!(text(event.key()), "/d");
+    assert_eq!(event.modified_index(), node(&updated).modified_index());
+    assert!(event.ttl_seconds() > Some(570), "{event:?}");
+    assert_eq!((lease_of(&store, "/d/"), file_of(client.keys().get("/d/a").wait())), (lease, child));
 
     // As in v2, only an update can be about an existing directory.
-    refused(make(client, "/d", 600), ETCD_API_NOT_FILE);
-    refused(client.set_with(None, "/d", "", &Set { refresh: true, ..ttl(600) }), ETCD_API_NOT_FILE);
-    let create = Set { dir: true, prev_exist: ETCD_PREV_NO_EXIST, ..ttl(600) };
-    refused(client.set_with(None, "/d", "", &create), ETCD_API_NODE_EXIST);
-    refused(update(client, "/", Some(600)), ETCD_API_ROOT_READ_ONLY);
-    refused(update(client, "/missing", Some(600)), ETCD_API_KEY_NOT_FOUND);
+    refused(make(client, "/d", 600), ApiCode::NOT_FILE);
+    refused(client.keys().set_with("/d", "", &ttl(600).refresh(true)).wait(), ApiCode::NOT_FILE);
+    let create = ttl(600).dir(true).prev_exist(PrevExist::NoExist);
+    refused(client.keys().set_with("/d", "", &create).wait(), ApiCode::NODE_EXIST);
+    refused(update(client, "/", Some(600)), ApiCode::ROOT_READ_ONLY);
+    refused(update(client, "/missing", Some(600)), ApiCode::KEY_NOT_FOUND);
 }
 
 #[test]
@@ -159,15 +187,16 @@ fn deletes_in_such_a_directory_are_no_expiries_and_leave_its_lease_alone() {
     let client = &store.client;
     make(client, "/d", 600).expect("a directory");
     for key in ["/d/file", "/d/sub/file", "/d/stays"] {
-        client.set(key, "v").expect("a set");
+        client.keys().set(key, "v").wait().expect("a set");
     }
-    let watcher = watch(&store, "/d");
-    let recursive = Delete { recursive: true, ..Delete::default() };
+    let mut watcher = watch(&store, "/d");
+    let recursive = keys::DeleteOptions::new().recursive(true);
     for key in ["/d/file", "/d/sub", "/d"] {
-        assert_eq!(client.get("/d/stays").expect("its neighbour").value(), "v");
-        let previous = client.delete_with(None, key, &recursive).expect("a delete").prev_node.expect("a node");
-        assert_eq!(previous.ttl > 570, key == "/d", "{previous:?}");
-        assert_eq!(next(&watcher), format!("delete {key}"));
+        assert_eq!(client.keys().get("/d/stays").wait().expect("its neighbour").value_text(), "v");
+        let response = client.keys().delete_with(key, &recursive).wait().expect("a delete");
+        let previous = response.prev_node().expect("a node");
+        assert_eq!(previous.ttl_seconds() > Some(570), key == "/d", "{previous:?}");
+        assert_eq!(next(&mut watcher), format!("delete {key}"));
     }
 }
 
@@ -176,20 +205,21 @@ fn what_cannot_be_done_is_refused_with_its_reason_and_changes_nothing() {
     let store = Store::empty();
     let client = &store.client;
     make(client, "/up/d", 600).expect("a directory");
-    client.set_with(None, "/up/d/sub/own", "v", &ttl(300)).expect("a set");
-    client.set("/shared/plain", "v").expect("a set");
-    store.kv().put_with("/shared/theirs", "v", &with_lease(store.oracle.grant())).expect("a put");
+    client.keys().set_with("/up/d/sub/own", "v", &ttl(300)).wait().expect("a set");
+    client.keys().set("/shared/plain", "v").wait().expect("a set");
+    store.kv().put_with("/shared/theirs", "v", &with_lease(store.oracle.grant())).wait().expect("a put");
     let revision = store.oracle.revision();
     let leases = store.oracle.leases().len();
 
-    let refresh = Set { refresh: true, ..ttl(601) };
+    let refresh = ttl(601).refresh(true);
+    let in_order = CreateInOrderOptions::new().ttl(Duration::from_secs(601));
     let longer = ["longer TTL than its directory", "'/up/d' has 600 s"];
     let inside = ["inside another", "'/up/d' has"];
     for (result, reason) in [
-        (client.set_with(None, "/up/d/new", "v", &ttl(601)), longer),
-        (client.set_with(None, "/up/d/sub/own", "", &refresh), longer),
-        (client.create_in_order("/up/d/sub", "v", Some(601_000)), longer),
-        (client.create_in_order("/up/d/new/queue", "v", Some(601_000)), longer),
+        (client.keys().set_with("/up/d/new", "v", &ttl(601)).wait(), longer),
+        (client.keys().set_with("/up/d/sub/own", "", &refresh).wait(), longer),
+        (client.keys().create_in_order_with("/up/d/sub", "v", &in_order).wait(), longer),
+        (client.keys().create_in_order_with("/up/d/new/queue", "v", &in_order).wait(), longer),
         (update(client, "/up/d", Some(299)), ["shorter TTL than a key", "'/up/d/sub/own' has 300 s"]),
         (make(client, "/up/d/new", 60), inside),
         (make(client, "/up/d/a/b/c/new", 60), inside),
@@ -197,11 +227,11 @@ fn what_cannot_be_done_is_refused_with_its_reason_and_changes_nothing() {
         (update(client, "/up", Some(900)), ["around another", "remove the TTL of '/up/d'"]),
         (update(client, "/shared", Some(900)), ["lease of a v3 program", "'/shared/theirs'"]),
     ] {
-        assert_names(&not_applied(result, ETCD_ERR_UNSUPPORTED), &reason);
+        assert_names(&not_applied(result, ErrorKind::Unsupported), &reason);
     }
     assert_eq!(store.oracle.revision(), revision);
     wait_until("the refused calls have left no lease", || {
-        client.get("/up").expect("a call, during which a blocking client works");
+        client.keys().get("/up").wait().expect("a call, during which a blocking client works");
         store.oracle.leases().len() == leases
     });
 }
@@ -212,14 +242,14 @@ fn a_thousand_keys_move_and_more_can_still_be_refreshed() {
     let client = &store.client;
     for hundred in 0..10 {
         let puts = (0..100).fold(Txn::new(), |txn, number| txn.put(format!("/d/{hundred}-{number}"), "v"));
-        store.kv().commit(&puts).expect("a commit");
+        store.kv().commit(&puts).wait().expect("a commit");
     }
     update(client, "/d", Some(600)).expect("a move");
     let lease = lease_of(&store, "/d/");
     assert_eq!(keys_on(&store, lease).len(), 1001);
-    client.set("/d/one-more", "v").expect("a set");
+    client.keys().set("/d/one-more", "v").wait().expect("a set");
     for seconds in [Some(900), None] {
-        assert_names(&not_applied(update(client, "/d", seconds), ETCD_ERR_UNSUPPORTED), &["more than 1000"]);
+        assert_names(&not_applied(update(client, "/d", seconds), ErrorKind::Unsupported), &["more than 1000"]);
     }
     update(client, "/d", Some(600)).expect("the same TTL");
     assert_eq!(keys_on(&store, lease).len(), 1002);
@@ -229,16 +259,17 @@ fn a_thousand_keys_move_and_more_can_still_be_refreshed() {
 fn a_tree_moves_that_is_larger_than_the_limit_of_a_response() {
     let store = Store::empty();
     for number in 0..30 {
-        store.client.set(&format!("/d/{number}"), &"x".repeat(5000)).expect("a set");
+        store.client.keys().set(&format!("/d/{number}"), "x".repeat(5000)).wait().expect("a set");
     }
-    update(&config(&store.server).max_response_bytes(20_000).build(), "/d", Some(600)).expect("a move");
+    let strict = Client::new(config(&store.server).set("max_response_bytes", "20000")).expect("a client");
+    update(&strict, "/d", Some(600)).expect("a move");
     assert_eq!(keys_on(&store, lease_of(&store, "/d/")).len(), 31);
 }
 
 #[test]
 fn a_directory_does_not_replace_a_file_that_hides_keys() {
     let store = Store::with(&["/d", "/d/hidden", "/without/marker"]);
-    refused(make(&store.client, "/d", 600), ETCD_API_NOT_FILE);
+    refused(make(&store.client, "/d", 600), ApiCode::NOT_FILE);
     make(&store.client, "/without/marker", 600).expect("a file that hides nothing");
 }
 
@@ -249,20 +280,20 @@ fn changes_beside_a_writer_leave_all_keys_on_one_lease() {
     make(client, "/d", 600).expect("a directory");
     let is_over = AtomicBool::new(false);
     thread::scope(|scope| {
-        let writer = config(&store.server).build();
+        let writer = client_of(&store.server);
         let is_over = &is_over;
         scope.spawn(move || {
             for round in (0..).take_while(|_| !is_over.load(Relaxed)) {
-                writer.set(&format!("/d/{}/{round}", round % 3), "v").expect("a set");
-                writer.create_in_order("/d/jobs", "v", None).expect("an append");
-                writer.delete_with(None, "/d/0", &Delete { recursive: true, ..Delete::default() }).ok();
+                writer.keys().set(&format!("/d/{}/{round}", round % 3), "v").wait().expect("a set");
+                writer.keys().create_in_order("/d/jobs", "v").wait().expect("an append");
+                writer.keys().delete_with("/d/0", &keys::DeleteOptions::new().recursive(true)).wait().ok();
             }
         });
         let results: Vec<_> =
             (0..6).map(|round| update(client, "/d", (round % 3 != 1).then_some(601 + round))).collect();
         is_over.store(true, Relaxed);
         for result in results.into_iter().filter(Result::is_err) {
-            assert_names(&not_applied(result, ETCD_ERR_TIMEOUT), &["others have written"]);
+            assert_names(&not_applied(result, ErrorKind::Timeout), &["others have written"]);
         }
     });
     assert_eq!(keys_on(&store, lease_of(&store, "/d/")).len(), store.oracle.all().len());

@@ -1,8 +1,8 @@
 //! Calls that the library refuses itself: the error names the cause, and nothing is sent.
 
-use etcd_test_harness::capi::kv::arguments::*;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Kv, KvDelete, KvGet, KvPut, Txn};
+use std::time::Duration;
+
+use etcd_client::kv::{Compare, DeleteOptions, GetOptions, Kv, Relation, Txn};
 
 use crate::kv::store::{Store, if_revision, invalid, with_lease, with_ttl_ms};
 
@@ -18,39 +18,36 @@ fn assert_sends_nothing(calls: impl FnOnce(Kv<'_>)) {
 #[test]
 fn an_empty_key_is_refused() {
     assert_sends_nothing(|kv| {
-        invalid(kv.get(""), "key");
-        invalid(kv.get_with("", &KvGet::until(b"")), "key");
-        invalid(kv.put("", "1"), "key");
-        invalid(kv.delete(""), "key");
+        invalid(kv.get("").wait(), "key");
+        invalid(kv.get_with("", &GetOptions::new().range_end(b"")).wait(), "key");
+        invalid(kv.put("", "1").wait(), "key");
+        invalid(kv.delete("").wait(), "key");
     });
 }
 
 #[test]
 fn a_failed_setter_fails_the_call() {
     assert_sends_nothing(|kv| {
-        invalid(kv.put_with("a", "1", &KvPut { prev_kv: true, ..with_lease(0) }), "set_lease");
-        invalid(kv.put_with("a", "1", &with_ttl_ms(0)), "set_ttl_ms");
-        invalid(kv.put_with("a", "1", &with_ttl_ms(-1)), "set_ttl_ms");
-        invalid(kv.put_with("a", "1", &if_revision(-1)), "set_prev_revision");
-        invalid(kv.delete_with("a", &KvDelete { prev_revision: Some(-1), ..KvDelete::default() }), "set_prev_revision");
-        invalid(kv.get_with("a", &KvGet { limit: -1, ..KvGet::prefix() }), "set_limit");
-        invalid(kv.get_with("a", &KvGet { sort: Some((ETCD_KV_LEASE, false)), ..KvGet::prefix() }), "set_sort");
-        invalid(kv.commit(&Txn::new().put_with("a", "1", &with_lease(0))), "set_lease");
+        invalid(kv.put_with("a", "1", &with_lease(0).prev_kv(true)).wait(), "lease");
+        invalid(kv.put_with("a", "1", &with_ttl_ms(0)).wait(), "ttl");
+        invalid(kv.put_with("a", "1", &if_revision(-1)).wait(), "prev_revision");
+        invalid(kv.delete_with("a", &DeleteOptions::new().prev_revision(-1)).wait(), "prev_revision");
+        invalid(kv.commit(&Txn::new().put_with("a", "1", &with_lease(0))).wait(), "lease");
     });
 }
 
 #[test]
 fn an_option_that_cannot_be_honoured_is_named() {
     assert_sends_nothing(|kv| {
-        invalid(kv.get_with("a", &KvGet { after_key: Some(b"a"), ..KvGet::default() }), "after_key");
-        invalid(kv.get_with("a", &KvGet { from_key: true, ..KvGet::prefix() }), "from_key");
-        invalid(kv.delete_with("a", &KvDelete { prefix: true, ..KvDelete::until(b"b") }), "range_end");
-        invalid(kv.delete_with("a", &KvDelete { prev_revision: Some(1), ..KvDelete::prefix() }), "prev_revision");
-        invalid(kv.put_with("a", "1", &KvPut { ttl_ms: Some(1000), ..with_lease(7) }), "ttl_ms");
-        invalid(kv.put_with("a", "1", &KvPut { ignore_lease: true, ..with_ttl_ms(1000) }), "ignore_lease");
-        invalid(kv.commit(&Txn::new().put_with("a", "1", &if_revision(0))), "prev_revision");
-        let guarded = KvDelete { prev_revision: Some(1), ..KvDelete::default() };
-        invalid(kv.commit(&Txn::new().delete_with("a", &guarded)), "prev_revision");
+        invalid(kv.get_with("a", &GetOptions::new().after_key(b"a")).wait(), "after_key");
+        invalid(kv.get_with("a", &GetOptions::new().prefix(true).from_key(true)).wait(), "from_key");
+        invalid(kv.delete_with("a", &DeleteOptions::new().range_end(b"b").prefix(true)).wait(), "range_end");
+        invalid(kv.delete_with("a", &DeleteOptions::new().prefix(true).prev_revision(1)).wait(), "prev_revision");
+        invalid(kv.put_with("a", "1", &with_lease(7).ttl(Duration::from_secs(1))).wait(), "ttl()");
+        invalid(kv.put_with("a", "1", &with_ttl_ms(1000).ignore_lease(true)).wait(), "ignore_lease");
+        invalid(kv.commit(&Txn::new().put_with("a", "1", &if_revision(0))).wait(), "prev_revision");
+        let guarded = DeleteOptions::new().prev_revision(1);
+        invalid(kv.commit(&Txn::new().delete_with("a", &guarded)).wait(), "prev_revision");
     });
 }
 
@@ -58,18 +55,13 @@ fn an_option_that_cannot_be_honoured_is_named() {
 fn a_transaction_remembers_a_failed_builder_call() {
     assert_sends_nothing(|kv| {
         for (txn, call) in [
-            (Txn::new().if_field("", ETCD_KV_VERSION, ETCD_EQUAL, 0), "etcd_kv_txn_if"),
-            (Txn::new().if_field("a", ETCD_KV_KEY, ETCD_EQUAL, 0), "etcd_kv_txn_if"),
-            (Txn::new().if_field("a", ETCD_KV_VALUE, ETCD_EQUAL, 0), "etcd_kv_txn_if"),
-            (Txn::new().if_value("a", 4, ""), "etcd_kv_txn_if_value"),
-            (Txn::new().if_prefix("a", 6, ETCD_EQUAL, 0), "etcd_kv_txn_if_range"),
-            (Txn::new().get(""), "etcd_kv_txn_get"),
-            (Txn::new().put("", ""), "etcd_kv_txn_put"),
-            (Txn::new().delete(""), "etcd_kv_txn_delete"),
-            (Txn::new().txn(&Txn::new().get("")), "etcd_kv_txn_get"),
+            (Txn::new().when(Compare::version("", Relation::Equal, 0)), "Txn::when"),
+            (Txn::new().get(""), "Txn::get"),
+            (Txn::new().put("", ""), "Txn::put"),
+            (Txn::new().delete(""), "Txn::delete"),
+            (Txn::new().nested(&Txn::new().get("")), "Txn::get"),
         ] {
-            assert_eq!(txn.status(), ETCD_ERR_INVALID_ARGUMENT, "{call}");
-            invalid(kv.commit(&txn.put_with("b", "1", &with_ttl_ms(1000))), call);
+            invalid(kv.commit(&txn.put_with("b", "1", &with_ttl_ms(1000))).wait(), call);
         }
     });
 }

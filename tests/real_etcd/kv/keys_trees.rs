@@ -1,19 +1,22 @@
 //! What listing, moving and deleting a tree of the keys API costs etcd, as it counts that itself.
 
-use etcd_test_harness::capi::keys::options::ETCD_PREV_EXIST;
-use etcd_test_harness::{Client, Delete, Get, KvPut, Set};
+use std::time::Duration;
+
+use etcd_client::Client;
+use etcd_client::keys::{DeleteOptions, GetOptions, PrevExist, SetOptions};
 use etcd_test_support::EtcdServer;
 
-use crate::kv::store::{config, v3_only};
+use crate::kv::store::{client_of, v3_only};
 
 fn start() -> (EtcdServer, Client) {
     let server = v3_only().plain().version("3.7").start();
-    let client = config(&server).request_timeout_ms(60_000).build();
+    let client = client_of(&server);
     (server, client)
 }
 
 fn fill(client: &Client, keys: &[String], value_length: usize) {
-    client.kv().put_many(keys, &vec![vec![b'v'; value_length]; keys.len()], &KvPut::default()).expect("all puts");
+    let value = vec![b'v'; value_length];
+    client.kv().put_many(keys.iter().map(|key| (key, &value))).wait().expect("all puts");
 }
 
 /// Returns the ranges that etcd has read, and the bytes that it has sent.
@@ -32,8 +35,9 @@ fn list(subdirectories: usize, keys_in_each: usize) -> [[u64; 2]; 2] {
     fill(&client, &(0..subdirectories * keys_in_each).map(name).collect::<Vec<_>>(), 100);
     [false, true].map(|recursive| {
         cost(&server, || {
-            let response = client.get_with(None, "/d/", &Get { recursive, ..Get::default() }).expect("a listing");
-            assert_eq!(response.node.expect("a node").children.len(), subdirectories);
+            let response =
+                client.keys().get_with("/d/", &GetOptions::new().recursive(recursive)).wait().expect("a listing");
+            assert_eq!(response.node().expect("a node").children().len(), subdirectories);
         })
     })
 }
@@ -53,8 +57,8 @@ fn most_of_a_few_large_subdirectories_is_skipped() {
 #[test]
 fn giving_a_tree_a_ttl_and_deleting_it_fetch_no_values_and_find_every_lease() {
     let (server, client) = start();
-    let for_an_hour = Set { ttl_ms: Some(3_600_000), ..Set::default() };
-    client.set_with(None, "/d", "", &Set { dir: true, ..Set::default() }).expect("a directory");
+    let for_an_hour = SetOptions::new().ttl(Duration::from_secs(3600));
+    client.keys().set_with("/d", "", &SetOptions::new().dir(true)).wait().expect("a directory");
     fill(&client, &(0..900).map(|number| format!("/d/a{number}")).collect::<Vec<_>>(), 5000);
     // Their values sort before the others, and against the order of their keys.
     let keys: Vec<_> = (0..1100).map(|number| format!("/d/b{number:04}")).collect();
@@ -62,17 +66,17 @@ fn giving_a_tree_a_ttl_and_deleting_it_fetch_no_values_and_find_every_lease() {
         for part in keys.chunks(50) {
             scope.spawn(|| {
                 for (key, number) in part.iter().zip((0..50).rev()) {
-                    client.set_with(None, key, &format!("{number:05000}"), &for_an_hour).expect("a set");
+                    client.keys().set_with(key, format!("{number:05000}"), &for_an_hour).wait().expect("a set");
                 }
             });
         }
     });
-    let update = Set { dir: true, prev_exist: ETCD_PREV_EXIST, ..for_an_hour };
-    let [_, moved] = cost(&server, || drop(client.set_with(None, "/d", "", &update).expect("an update")));
-    assert_ne!(client.kv().get("/d/a0").expect("a get").kv().lease, 0);
-    let recursive = Delete { recursive: true, ..Delete::default() };
-    let [_, deleted] = cost(&server, || drop(client.delete_with(None, "/d", &recursive).expect("a delete")));
+    let update = for_an_hour.dir(true).prev_exist(PrevExist::Exist);
+    let [_, moved] = cost(&server, || drop(client.keys().set_with("/d", "", &update).wait().expect("an update")));
+    assert_ne!(client.kv().get("/d/a0").wait().expect("a get").kvs[0].lease(), None);
+    let recursive = DeleteOptions::new().recursive(true);
+    let [_, deleted] = cost(&server, || drop(client.keys().delete_with("/d", &recursive).wait().expect("a delete")));
     assert!(moved.max(deleted) < 500_000, "{moved} and {deleted} bytes for values of 10 MB");
-    client.close(30_000).expect("closed");
-    assert_eq!(config(&server).build().lease_list(None).expect("the leases").len(), 1024 + 1);
+    client.close(Duration::from_secs(30)).expect("closed");
+    assert_eq!(client_of(&server).leases().list().wait().expect("the leases").len(), 1024 + 1);
 }

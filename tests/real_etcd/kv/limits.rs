@@ -2,12 +2,11 @@
 
 use std::thread;
 
-use etcd_test_harness::capi::kv::arguments::*;
-use etcd_test_harness::capi::refusal_codes::*;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Kv, KvPut, Txn};
+use etcd_client::kv::{Compare, Kv, Relation, Txn};
+use etcd_client::{ApiCode, Client, ErrorKind, Outcome};
+use etcd_test_clients::ValueText;
 
-use crate::kv::store::{Store, assert_names, config, if_revision, puts, refused, v3_only, with_ttl_ms};
+use crate::kv::store::{Store, assert_names, client_of, config, if_revision, puts, refused, v3_only, with_ttl_ms};
 
 const MAX_REQUEST_BYTES: usize = 3 << 19;
 const MAX_TXN_OPS: usize = 128;
@@ -21,8 +20,8 @@ fn beside_other_calls(work: impl FnOnce(Kv<'_>) + Send) {
         let write = || {
             let mut puts = 0;
             while puts == 0 || !worker.is_finished() {
-                let future = kv.put_async("other", "", &KvPut::default());
-                kv.put("other", "").and(future.finish_kv()).expect("the calls of another thread");
+                let future = kv.put("other", "").start();
+                kv.put("other", "").wait().and(future.wait()).expect("the calls of another thread");
                 puts += 2;
             }
             puts
@@ -38,10 +37,15 @@ fn assert_too_large(len: usize, limit: &str) {
     beside_other_calls(|kv| {
         let large = vec![b'x'; len];
         let txn = Txn::new().delete("a").put("b", &large[..len / 2]).put("c", &large[len / 2..]);
-        let future = kv.put_async("a", &large, &KvPut::default());
-        for result in [kv.put("a", &large), kv.delete(&large), kv.commit(&txn), future.finish_kv()] {
-            let failure = refused(result, ETCD_API_REQUEST_TOO_LARGE);
-            assert!(failure.message.len() < 2000, "the message repeats the request");
+        let future = kv.put("a", &large).start();
+        for result in [
+            kv.put("a", &large).wait().map(drop),
+            kv.delete(&large).wait().map(drop),
+            kv.commit(&txn).wait().map(drop),
+            future.wait().map(drop),
+        ] {
+            let failure = refused(result, ApiCode::REQUEST_TOO_LARGE);
+            assert!(failure.to_string().len() < 2000, "the message repeats the request");
             assert_names(&failure, &["--max-request-bytes", limit]);
         }
     });
@@ -61,9 +65,10 @@ fn a_request_far_over_the_size_limit_is_refused() {
 #[test]
 fn too_many_operations_or_comparisons_are_refused() {
     beside_other_calls(|kv| {
-        let comparisons = (0..=MAX_TXN_OPS).fold(Txn::new(), |txn, _| txn.if_value("a", ETCD_EQUAL, "old"));
-        for txn in [puts(MAX_TXN_OPS + 1), puts(5000), comparisons.delete("a"), Txn::new().txn(&puts(MAX_TXN_OPS))] {
-            assert_names(&refused(kv.commit(&txn), ETCD_API_TOO_MANY_OPS), &["--max-txn-ops", "128"]);
+        let comparisons =
+            (0..=MAX_TXN_OPS).fold(Txn::new(), |txn, _| txn.when(Compare::value("a", Relation::Equal, "old")));
+        for txn in [puts(MAX_TXN_OPS + 1), puts(5000), comparisons.delete("a"), Txn::new().nested(&puts(MAX_TXN_OPS))] {
+            assert_names(&refused(kv.commit(&txn).wait(), ApiCode::TOO_MANY_OPS), &["--max-txn-ops", "128"]);
         }
     });
 }
@@ -72,28 +77,28 @@ fn too_many_operations_or_comparisons_are_refused() {
 fn requests_just_within_the_limits_succeed() {
     let store = Store::empty();
     let value: Vec<u8> = (0..=250).cycle().take(MAX_REQUEST_BYTES - 100).collect();
-    store.kv().put("a", &value).expect("a put");
-    assert!(store.kv().get("a").expect("a get").kv().value == value);
-    assert_eq!(store.kv().commit(&puts(MAX_TXN_OPS)).expect("a commit").parts.len(), MAX_TXN_OPS);
+    store.kv().put("a", &value).wait().expect("a put");
+    assert!(store.kv().get("a").wait().expect("a get").kvs[0].value() == value);
+    assert_eq!(store.kv().commit(&puts(MAX_TXN_OPS)).wait().expect("a commit").responses.len(), MAX_TXN_OPS);
 }
 
 #[test]
 fn the_limits_are_those_of_the_server() {
     let server = v3_only().extra_args(["--max-txn-ops=1000", "--max-request-bytes=100000"]).start();
-    let client = config(&server).build();
-    client.kv().commit(&puts(1000)).expect("a commit");
-    assert_names(&refused(client.kv().put("a", vec![0; 1 << 20]), ETCD_API_REQUEST_TOO_LARGE), &["100000"]);
+    let client = client_of(&server);
+    client.kv().commit(&puts(1000)).wait().expect("a commit");
+    assert_names(&refused(client.kv().put("a", vec![0; 1 << 20]).wait(), ApiCode::REQUEST_TOO_LARGE), &["100000"]);
 }
 
 #[test]
 fn a_write_whose_response_is_too_large_is_not_reported_as_not_applied() {
     let store = Store::empty();
     store.oracle.put("a", [0; 20_000]);
-    let client = config(&store.server).max_response_bytes(10_000).build();
-    assert_eq!(client.kv().get("a").expect_err("too large").status, ETCD_ERR_TOO_LARGE);
-    let swap = client.kv().put_with("a", "1", &if_revision(0)).expect_err("a conflict");
-    assert_ne!(swap.outcome, ETCD_APPLIED, "{swap:?}");
-    let put = client.kv().put_with("a", "2", &KvPut { prev_kv: true, ..with_ttl_ms(100_000) }).expect_err("too large");
-    assert!(put.status == ETCD_ERR_TOO_LARGE && put.outcome != ETCD_NOT_APPLIED, "{put:?}");
-    assert_eq!(client.kv().get("a").expect("a get").value(), "2");
+    let client = Client::new(config(&store.server).set("max_response_bytes", "10000")).expect("a client");
+    assert_eq!(client.kv().get("a").wait().expect_err("too large").kind(), ErrorKind::TooLarge);
+    let swap = client.kv().put_with("a", "1", &if_revision(0)).wait().expect_err("a conflict");
+    assert_ne!(swap.outcome(), Outcome::Applied, "{swap:?}");
+    let put = client.kv().put_with("a", "2", &with_ttl_ms(100_000).prev_kv(true)).wait().expect_err("too large");
+    assert!(put.kind() == ErrorKind::TooLarge && put.outcome() != Outcome::NotApplied, "{put:?}");
+    assert_eq!(client.kv().get("a").wait().expect("a get").value_text(), "2");
 }

@@ -4,6 +4,7 @@ mod auth;
 mod batched_transactions;
 mod batches;
 mod bytes;
+mod comparable;
 mod comparisons;
 mod directory_ttls;
 mod gets;

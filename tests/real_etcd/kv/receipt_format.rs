@@ -1,17 +1,17 @@
 //! Format 1 of receipts, which release 0.3.0 stores, as plain keys and bytes: later releases understand it and store the
 //! same, so that processes of both can share a prefix.
 
-use etcd_test_harness::capi::kv::arguments::*;
-use etcd_test_harness::{Client, KvDelete, KvResponse, Txn};
+use etcd_client::Client;
+use etcd_client::kv::{Compare, DeleteOptions, OpResponse, Relation, Txn, TxnResponse};
 use etcd_test_support::oracle::Stored;
 
-use crate::kv::store::*;
+use crate::kv::store::{Store, config};
 
 /// The namespace, the application's prefix, and the folder. A receipt's name follows: 16 lower-case hexadecimal digits.
 const FOLDER: &str = "team/app/etcd-receipt/";
 
 fn with_receipts(store: &Store) -> Client {
-    config(&store.server).namespace("team/").receipts("app/").build()
+    Client::new(config(&store.server).namespace("team/").set("receipts", "app/")).expect("a client")
 }
 
 /// Every state that a receipt has had, in order.
@@ -25,7 +25,7 @@ fn values(history: &[Stored]) -> Vec<String> {
 
 /// A transaction whose comparison holds or fails.
 fn branching(holds: bool) -> Txn {
-    Txn::new().if_value("a", if holds { ETCD_NOT_EQUAL } else { ETCD_EQUAL }, "never")
+    Txn::new().when(Compare::value("a", if holds { Relation::NotEqual } else { Relation::Equal }, "never"))
 }
 
 fn put_either_way(holds: bool) -> Txn {
@@ -34,28 +34,28 @@ fn put_either_way(holds: bool) -> Txn {
 
 fn nested(outer_holds: bool, inner_holds: bool) -> Txn {
     let inner = put_either_way(inner_holds);
-    branching(outer_holds).txn(&inner).otherwise().txn(&inner)
+    branching(outer_holds).nested(&inner).otherwise().nested(&inner)
 }
 
 /// Commits a client's tenth write, which finds `value` in its receipt as if an earlier copy had stored it.
-fn commit_after(store: &Store, value: &str, txn: &Txn) -> (KvResponse, i64) {
+fn commit_after(store: &Store, value: &str, txn: &Txn) -> (TxnResponse, i64) {
     let client = with_receipts(store);
     for _ in 1..10 {
-        client.kv().put("a", "old").expect("a put");
+        client.kv().put("a", "old").wait().expect("a put");
     }
     let revision = store.oracle.put(&history(store)[0].key, value);
-    (client.kv().commit(txn).expect("a commit"), revision)
+    (client.kv().commit(txn).wait().expect("a commit"), revision)
 }
 
 #[test]
 fn a_receipt_stores_the_number_of_the_write_and_its_branches() {
     let store = Store::empty();
     let client = with_receipts(&store);
-    client.kv().put("a", "new").expect("a put");
+    client.kv().put("a", "new").wait().expect("a put");
     for txn in [put_either_way(true), put_either_way(false), nested(true, false), nested(false, true)] {
-        client.kv().commit(&txn).expect("a commit");
+        client.kv().commit(&txn).wait().expect("a commit");
     }
-    client.kv().delete("a").expect("a delete");
+    client.kv().delete("a").wait().expect("a delete");
 
     let history = history(&store);
     assert_eq!(values(&history), ["0 -", "1 t", "2 t", "3 e", "4 te", "5 et", "6 t"]);
@@ -75,8 +75,9 @@ fn a_stored_receipt_says_which_branches_have_run() {
         let store = Store::empty();
         // The comparisons say the opposite, so only the receipt can give this response.
         let (response, revision) = commit_after(&store, value, &nested(!outer, !inner));
-        assert_eq!((response.succeeded, response.parts[0].succeeded), (outer, inner), "{value}");
-        assert_eq!(response.revision, revision, "{value}");
+        let OpResponse::Txn(part) = &response.responses[0] else { panic!("{response:?}") };
+        assert_eq!((response.succeeded, part.succeeded), (outer, inner), "{value}");
+        assert_eq!(response.header.revision, revision, "{value}");
         assert_eq!(store.oracle.all()[0].value, b"old", "{value}");
     }
 }
@@ -98,7 +99,7 @@ fn a_delete_spares_the_stored_receipt_of_another_process() {
     store.oracle.put(key, "17 te");
 
     let client = with_receipts(&store);
-    client.kv().delete_with("app/", &KvDelete::prefix()).expect("a delete");
+    client.kv().delete_with("app/", &DeleteOptions::new().prefix(true)).wait().expect("a delete");
     let (spared, own): (Vec<_>, Vec<_>) = store.oracle.all().into_iter().partition(|kv| kv.key == key.as_bytes());
     assert_eq!(values(&spared), ["17 te"]);
     assert_eq!(values(&own), ["1 t"]);

@@ -2,9 +2,12 @@
 
 use std::fmt::Debug;
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
+use std::thread;
+use std::time::Duration;
 
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Failure, Kv, KvGet, KvPut, Txn};
+use etcd_client::kv::{GetOptions, Kv, PutOptions, Txn};
+use etcd_client::{ApiCode, Client, Config, Error, ErrorKind, Outcome, Pending, Result};
+use etcd_test_clients::{PATIENT, ms};
 use etcd_test_support::oracle::V3Store;
 use etcd_test_support::{EtcdServer, EtcdServerBuilder};
 
@@ -24,7 +27,7 @@ impl Store {
         let server = server.lock().unwrap_or_else(PoisonError::into_inner);
         let oracle = server.oracle().v3();
         oracle.clear();
-        Store { client: config(&server).build(), base: oracle.revision(), oracle, server }
+        Store { client: client_of(&server), base: oracle.revision(), oracle, server }
     }
 
     /// The keys are put in this order, with the value "old".
@@ -41,7 +44,7 @@ impl Store {
     }
 
     pub(super) fn in_namespace(&self, prefix: impl AsRef<[u8]>) -> Client {
-        config(&self.server).namespace(prefix).build()
+        Client::new(config(&self.server).namespace(prefix)).expect("a client")
     }
 
     /// What the oracle finds, as `key=value key=value`.
@@ -57,23 +60,35 @@ pub(super) fn v3_only() -> EtcdServerBuilder {
 }
 
 pub(super) fn config(server: &EtcdServer) -> Config {
-    Config::new(&[server.endpoint()]).patient()
+    config_at(server.endpoint())
 }
 
-pub(super) fn if_revision(revision: i64) -> KvPut {
-    KvPut { prev_revision: Some(revision), ..KvPut::default() }
+pub(super) fn config_at(endpoint: String) -> Config {
+    etcd_test_clients::config(&[endpoint]).request_timeout(PATIENT)
 }
 
-pub(super) fn with_lease(lease: i64) -> KvPut {
-    KvPut { lease: Some(lease), ..KvPut::default() }
+pub(super) fn client_of(server: &EtcdServer) -> Client {
+    Client::new(config(server)).expect("a client")
 }
 
-pub(super) fn with_ttl_ms(ms: i64) -> KvPut {
-    KvPut { ttl_ms: Some(ms), ..KvPut::default() }
+pub(super) fn client_as(server: &EtcdServer, user: &str, password: &str) -> Client {
+    Client::new(config(server).credentials(user, password)).expect("a client")
 }
 
-pub(super) fn at_revision(revision: i64) -> KvGet<'static> {
-    KvGet { revision, ..KvGet::default() }
+pub(super) fn if_revision(revision: i64) -> PutOptions {
+    PutOptions::new().prev_revision(revision)
+}
+
+pub(super) fn with_lease(lease: i64) -> PutOptions {
+    PutOptions::new().lease(lease)
+}
+
+pub(super) fn with_ttl_ms(milliseconds: u64) -> PutOptions {
+    PutOptions::new().ttl(ms(milliseconds))
+}
+
+pub(super) fn at_revision(revision: i64) -> GetOptions {
+    GetOptions::new().revision(revision)
 }
 
 /// A transaction of so many puts.
@@ -81,29 +96,47 @@ pub(super) fn puts(count: usize) -> Txn {
     (0..count).fold(Txn::new(), |txn, number| txn.put(number.to_string(), "new"))
 }
 
-/// A failure with that status, which changed nothing.
+/// Asks the debug form, because a poll would take the result of a call that has ended.
+pub(super) fn has_ended<T>(call: &Pending<T>) -> bool {
+    format!("{call:?}").contains("is_ready: true")
+}
+
+/// Nothing can show that a call will not end, so this gives it some time to do so.
 #[track_caller]
-pub(super) fn not_applied(result: Result<impl Debug, Failure>, status: i32) -> Failure {
+pub(super) fn assert_waits<T>(call: &Pending<T>, time: Duration) {
+    thread::sleep(time);
+    assert!(!has_ended(call), "the call has ended");
+}
+
+/// A failure of that kind, which changed nothing.
+#[track_caller]
+pub(super) fn not_applied(result: Result<impl Debug>, kind: ErrorKind) -> Error {
     let failure = result.expect_err("a failure");
-    assert_eq!((failure.status, failure.outcome), (status, ETCD_NOT_APPLIED), "{failure:?}");
+    assert_eq!((failure.kind(), failure.outcome()), (kind, Outcome::NotApplied), "{failure:?}");
     failure
 }
 
 /// etcd's refusal with that code.
 #[track_caller]
-pub(super) fn refused(result: Result<impl Debug, Failure>, code: i32) -> Failure {
-    let failure = not_applied(result, ETCD_ERR_API);
-    assert_eq!(failure.api_code, code, "{failure:?}");
+pub(super) fn refused(result: Result<impl Debug>, code: ApiCode) -> Error {
+    let failure = not_applied(result, ErrorKind::Api);
+    assert_eq!(failure.api_code(), Some(code), "{failure:?}");
     failure
 }
 
 /// The library's own refusal, which names the argument, option or builder call.
 #[track_caller]
-pub(super) fn invalid(result: Result<impl Debug, Failure>, name: &str) {
-    assert_names(&not_applied(result, ETCD_ERR_INVALID_ARGUMENT), &[name]);
+pub(super) fn invalid(result: Result<impl Debug>, name: &str) {
+    assert_names(&not_applied(result, ErrorKind::InvalidArgument), &[name]);
 }
 
 #[track_caller]
-pub(super) fn assert_names(failure: &Failure, words: &[&str]) {
-    assert!(words.iter().all(|word| failure.message.contains(word)), "{words:?} in: {}", failure.message);
+pub(super) fn assert_names(failure: &Error, words: &[&str]) {
+    let message = failure.to_string();
+    assert!(words.iter().all(|word| message.contains(word)), "{words:?} in: {message}");
+}
+
+/// Whether the error, or that of one of its endpoints, has this text.
+pub(super) fn mentions(failure: &Error, text: &str) -> bool {
+    failure.to_string().contains(text) || failure.list().any(|cause| cause.to_string().contains(text))
 }

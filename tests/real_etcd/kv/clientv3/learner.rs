@@ -1,11 +1,12 @@
 //! A learner serves only serializable gets.
 
-use etcd_test_harness::capi::refusal_codes::*;
-use etcd_test_harness::{Client, Config, KvGet};
+use etcd_client::ApiCode;
+use etcd_client::kv::GetOptions;
+use etcd_test_clients::starting_at_first;
 use etcd_test_support::EtcdCluster;
 use serde_json::json;
 
-use crate::kv::store::{config, puts, refused, v3_only};
+use crate::kv::store::{client_of, puts, refused, v3_only};
 
 /// A voter and a learner.
 fn cluster() -> EtcdCluster {
@@ -19,18 +20,19 @@ fn cluster() -> EtcdCluster {
 #[test]
 fn kv_for_learner() {
     let cluster = cluster();
-    let client = config(&cluster[1]).build();
+    let client = client_of(&cluster[1]);
     let kv = client.kv();
-    kv.get_with("a", &KvGet { serializable: true, ..KvGet::default() }).expect("a serializable get");
-    for result in [kv.get("a"), kv.put("a", "1"), kv.delete("a"), kv.commit(&puts(1))] {
-        refused(result, ETCD_API_NOT_SUPPORTED_FOR_LEARNER);
-    }
+    kv.get_with("a", &GetOptions::new().serializable(true)).wait().expect("a serializable get");
+    refused(kv.get("a").wait(), ApiCode::NOT_SUPPORTED_FOR_LEARNER);
+    refused(kv.put("a", "1").wait(), ApiCode::NOT_SUPPORTED_FOR_LEARNER);
+    refused(kv.delete("a").wait(), ApiCode::NOT_SUPPORTED_FOR_LEARNER);
+    refused(kv.commit(&puts(1)).wait(), ApiCode::NOT_SUPPORTED_FOR_LEARNER);
 }
 
 #[test]
 fn balancer_support_learner() {
     let cluster = cluster();
-    let client = || Client::starting_at_first(|| Config::new(&cluster.endpoints()), &cluster[1].endpoint());
-    client().kv().put("a", "1").expect("the voter takes the put");
-    assert_eq!(client().kv().get("a").expect("the voter takes the get").kv().version, 1);
+    let client = || starting_at_first(&etcd_test_clients::config(&cluster.endpoints()), &cluster[1].endpoint());
+    client().kv().put("a", "1").wait().expect("the voter takes the put");
+    assert_eq!(client().kv().get("a").wait().expect("the voter takes the get").kvs[0].version(), 1);
 }

@@ -1,19 +1,21 @@
 //! Go's package `mirror` lists a prefix and then watches it. Here a watcher with a state does that.
 
-use etcd_test_harness::capi::admin::roles::ETCD_READ;
-use etcd_test_harness::{Client, KvWatch, Txn};
+use etcd_client::Client;
+use etcd_client::admin::Permission;
+use etcd_client::kv::{Txn, WatchOptions};
 use etcd_test_support::oracle::V3Store;
 
 use super::watching::*;
-use crate::kv::store::{Store, config, v3_only};
+use crate::kv::store::{Store, client_as, v3_only};
+use crate::kv::watchers::next_batch;
 
 fn assert_syncs(client: &Client, oracle: &V3Store) {
     oracle.put("/own/a", "1");
-    let watcher = watch_with(client, "/own/", KvWatch::prefix().with_state());
-    let state = watcher.batch();
+    let mut watcher = watch_with(client, "/own/", WatchOptions::new().prefix(true).state(true));
+    let state = next_batch(&mut watcher);
     assert_eq!((state.is_state, shown(&state.events).as_str()), (true, "/own/a=1"));
     oracle.put("/own/a", "2");
-    assert_sees(&watcher, "/own/a=2");
+    assert_sees(&mut watcher, "/own/a=2");
 }
 
 #[test]
@@ -27,19 +29,19 @@ fn mirror_sync_base() {
     let store = Store::empty();
     let keys: Vec<_> = (0..2000).map(|number| format!("a{number:04}").into_bytes()).collect();
     for keys in keys.chunks(100) {
-        store.kv().commit(&keys.iter().fold(Txn::new(), |txn, key| txn.put(key, ""))).expect("a commit");
+        store.kv().commit(&keys.iter().fold(Txn::new(), |txn, key| txn.put(key, ""))).wait().expect("a commit");
     }
-    let state = watch_with(&store.client, "a", KvWatch::prefix().with_state()).batch();
-    assert!(state.events.iter().map(|event| &event.kv.key).eq(&keys));
+    let state = next_batch(&mut watch_with(&store.client, "a", WatchOptions::new().prefix(true).state(true)));
+    assert!(state.events.iter().map(|event| event.kv.key()).eq(&keys));
 }
 
 #[test]
 fn mirror_sync_authenticated() {
     let server = v3_only().plain().auth("root", "toor").start();
-    let root = config(&server).credentials("root", "toor").build();
-    root.auth().user_add("bob", "secret").expect("a user");
-    root.auth().role_add("app").expect("a role");
-    root.auth().role_grant("app", &["/own/*"], ETCD_READ).expect("a permission");
-    root.auth().user_grant("bob", &["app"]).expect("a grant");
-    assert_syncs(&config(&server).credentials("bob", "secret").build(), &server.oracle().v3());
+    let root = client_as(&server, "root", "toor");
+    root.users().add("bob", "secret").wait().expect("a user");
+    root.roles().add("app").wait().expect("a role");
+    root.roles().grant_paths("app", ["/own/*"], Permission::Read).wait().expect("a permission");
+    root.users().grant("bob", ["app"]).wait().expect("a grant");
+    assert_syncs(&client_as(&server, "bob", "secret"), &server.oracle().v3());
 }

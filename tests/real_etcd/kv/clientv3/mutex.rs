@@ -1,19 +1,23 @@
 //! Go's `Mutex`, and the server's lock service, which runs the same code.
 
+use std::collections::VecDeque;
 use std::thread;
+use std::time::Duration;
 
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Context, Future, Lock, Session};
+use etcd_client::coordination::{Lock, LockOptions, Session};
+use etcd_client::kv::PutOptions;
+use etcd_client::{Client, ErrorKind, Pending};
+use etcd_test_clients::ms;
 use etcd_test_support::{EtcdServer, wait_until};
 use serde_json::json;
 
 use super::lease::session;
-use crate::kv::store::{config, v3_only};
+use crate::kv::store::{assert_waits, client_of, has_ended, not_applied, v3_only};
 
 /// "name", as the JSON gateway takes it.
 pub(super) const NAME_IN_BASE64: &str = "bmFtZQ==";
 
-/// The lock "name" on a server of its own, because freed locks are released after their test has ended.
+/// The lock "name" on a server of its own, because dropped locks are released after their test has ended.
 pub(super) struct Queue {
     pub(super) client: Client,
     pub(super) server: EtcdServer,
@@ -22,20 +26,21 @@ pub(super) struct Queue {
 impl Queue {
     pub(super) fn new() -> Queue {
         let server = v3_only().start();
-        Queue { client: config(&server).build(), server }
+        Queue { client: client_of(&server), server }
     }
 
     /// Returns when a new session's entry is in the queue.
-    pub(super) fn join(&self, value: &str) -> (Session, Future) {
+    pub(super) fn join(&self, value: &str) -> (Session, Pending<Lock>) {
         let session = session(&self.client);
-        let acquiring = session.acquire_async(Some(&Context::with_timeout_ms(60_000)), "name", value);
+        let acquiring =
+            session.lock_with("name", &LockOptions::new().value(value)).timeout(Duration::from_secs(60)).start();
         self.wait_for_entry(session.lease());
         (session, acquiring)
     }
 
     pub(super) fn hold(&self, value: &str) -> (Session, Lock) {
         let (session, acquiring) = self.join(value);
-        (session, acquiring.finish_lock().expect("the lock"))
+        (session, acquiring.wait().expect("the lock"))
     }
 
     pub(super) fn wait_for_entry(&self, lease: i64) {
@@ -47,11 +52,11 @@ impl Queue {
 #[test]
 fn mutex_lock_single_node() {
     let queue = Queue::new();
-    let waiters = [(); 5].map(|()| queue.join(""));
-    for (place, (_, acquiring)) in waiters.iter().enumerate() {
-        let lock = acquiring.finish_lock().expect("the lock");
-        assert!(waiters[place + 1..].iter().all(|(_, later)| !later.is_ready()));
-        lock.release(None).expect("release");
+    let (_sessions, mut waiters): (Vec<_>, VecDeque<_>) = (0..5).map(|_| queue.join("")).unzip();
+    while let Some(acquiring) = waiters.pop_front() {
+        let lock = acquiring.wait().expect("the lock");
+        assert!(!waiters.iter().any(has_ended));
+        lock.release().wait().expect("release");
     }
 }
 
@@ -59,30 +64,31 @@ fn mutex_lock_single_node() {
 fn mutex_try_lock_single_node() {
     let queue = Queue::new();
     let sessions = [(); 5].map(|()| session(&queue.client));
-    let tries = sessions.each_ref().map(|session| session.try_lock_async(None, "name", ""));
-    let results = tries.each_ref().map(Future::finish_lock);
-    let failures: Vec<_> = results.iter().filter_map(|result| Some(result.as_ref().err()?.status)).collect();
-    assert_eq!(failures, [ETCD_ERR_LOCKED; 4]);
+    let tries = sessions.each_ref().map(|session| session.lock_with("name", &LockOptions::new().no_wait(true)).start());
+    let results = tries.map(Pending::wait);
+    let failures: Vec<_> = results.iter().filter_map(|result| Some(result.as_ref().err()?.kind())).collect();
+    assert_eq!(failures, [ErrorKind::Locked; 4]);
 }
 
 #[test]
 fn mutex_session_relock() {
     let queue = Queue::new();
     let (session, first) = queue.hold("");
-    let second = session.acquire_async(None, "name", "");
-    assert_eq!(second.wait(100), ETCD_ERR_NOT_READY);
-    first.release(None).expect("release");
-    assert!(second.finish_lock().expect("the lock").revision() > first.revision());
+    let second = session.lock("name").start();
+    assert_waits(&second, ms(100));
+    let first_revision = first.revision();
+    first.release().wait().expect("release");
+    assert!(second.wait().expect("the lock").revision() > first_revision);
 }
 
 #[test]
 fn mutex_waits_on_current_holder() {
     let queue = Queue::new();
     let ((_first, lock), (victim, _waiting), (_last, acquiring)) = (queue.hold(""), queue.join(""), queue.join(""));
-    victim.close(None).expect("close");
-    assert_eq!(acquiring.wait(200), ETCD_ERR_NOT_READY);
-    lock.release(None).expect("release");
-    acquiring.finish_lock().expect("the lock");
+    victim.close().wait().expect("close");
+    assert_waits(&acquiring, ms(200));
+    lock.release().wait().expect("release");
+    drop(acquiring.wait().expect("the lock"));
 }
 
 #[test]
@@ -90,16 +96,18 @@ fn mutex_lock_session_expired() {
     let queue = Queue::new();
     let ((_first, lock), (second, acquiring)) = (queue.hold(""), queue.join(""));
     queue.server.oracle().v3().revoke(second.lease());
-    lock.release(None).expect("release");
-    assert_eq!(acquiring.failure().status, ETCD_ERR_LEASE_LOST);
+    lock.release().wait().expect("release");
+    assert_eq!(acquiring.wait().expect_err("the session has ended").kind(), ErrorKind::LeaseLost);
 }
 
 #[test]
 fn mutex_unlock() {
     let queue = Queue::new();
     let (_session, lock) = queue.hold("");
-    lock.release(None).expect("release");
-    assert_eq!(lock.release(None).expect_err("released").status, ETCD_ERR_LEASE_LOST);
+    let fenced = PutOptions::new().lock(&lock);
+    lock.release().wait().expect("release");
+    // A release takes the lock, so only a write under it can show that it is no longer held.
+    not_applied(queue.client.kv().put_with("a", "", &fenced).wait(), ErrorKind::LeaseLost);
 }
 
 #[test]
@@ -113,11 +121,11 @@ fn v3_lock_lock_waiter() {
         let locking = scope.spawn(move || store.ask("/v3/lock/lock", &request));
         queue.wait_for_entry(lease);
         assert!(!locking.is_finished());
-        lock.release(None).expect("release");
+        lock.release().wait().expect("release");
         locking.join().expect("their lock")
     });
     let (_last, acquiring) = queue.join("");
-    assert_eq!(acquiring.wait(100), ETCD_ERR_NOT_READY);
+    assert_waits(&acquiring, ms(100));
     store.ask("/v3/lock/unlock", &json!({ "key": theirs["key"] }));
-    acquiring.finish_lock().expect("the lock");
+    drop(acquiring.wait().expect("the lock"));
 }

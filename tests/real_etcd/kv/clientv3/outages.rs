@@ -3,31 +3,33 @@
 //! Differs from Go: a call fails when every endpoint has failed, and does not wait for one to come back.
 
 use std::thread;
+use std::time::Duration;
 
-use etcd_test_harness::capi::kv::arguments::*;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Context, Kv, KvGet, KvResult, Txn};
+use etcd_client::kv::{Compare, GetOptions, Kv, Relation, Txn};
+use etcd_client::{Client, ErrorKind, Outcome, Result};
+use etcd_test_clients::{ValueText, ms, starting_at_first};
 use etcd_test_support::relay::Fault;
 use etcd_test_support::transport::skips_over_tls;
 use etcd_test_support::{EtcdCluster, EtcdServer, Relay, wait_until};
 
-use crate::kv::store::{Store, config, if_revision, not_applied, puts, v3_only, with_ttl_ms};
+use crate::kv::store::{Store, client_of, config, if_revision, not_applied, puts, v3_only, with_ttl_ms};
 
 /// A server that was killed after the client had put `a`.
 fn stopped() -> (EtcdServer, Client) {
     let server = v3_only().start();
-    let client = config(&server).build();
-    client.kv().put("a", "old").expect("a put");
+    let client = client_of(&server);
+    client.kv().put("a", "old").wait().expect("a put");
     server.kill();
     // Once the client has seen the end of its connection, it knows that a write was not sent.
-    not_applied(client.kv().get("a"), ETCD_ERR_CLUSTER);
+    not_applied(client.kv().get("a").wait(), ErrorKind::Cluster);
     (server, client)
 }
 
 /// Cuts the connection after the server has run a request with the key `cut`. The client has a second way to that server.
-fn with_lost_answer(store: &Store, method: &str, call: impl FnOnce(Kv<'_>) -> KvResult + Send) -> KvResult {
+fn with_lost_answer<T: Send>(store: &Store, method: &str, call: impl FnOnce(Kv<'_>) -> T + Send) -> T {
     let proxy = Relay::to(store.server.endpoint());
-    let client = Client::starting_at_first(|| config(&store.server).endpoints(&[proxy.endpoint()]), &proxy.endpoint());
+    let both = config(&store.server).endpoints([store.server.endpoint(), proxy.endpoint()]);
+    let client = starting_at_first(&both, &proxy.endpoint());
     let before = store.server.count_of_calls(method);
     proxy.break_next("cut", Fault::LoseResponses);
     thread::scope(|scope| {
@@ -49,12 +51,12 @@ fn kv_put_with_require_leader() {
     cluster[1].kill();
     let has_no_leader = || cluster[0].oracle().get("/metrics").text().contains("etcd_server_has_leader 0");
     wait_until("the member has no leader", has_no_leader);
-    let client = config(&cluster[0]).build();
-    client.kv().get_with("a", &KvGet { serializable: true, ..KvGet::default() }).expect("it needs no leader");
+    let client = client_of(&cluster[0]);
+    client.kv().get_with("a", &GetOptions::new().serializable(true)).wait().expect("it needs no leader");
     wait_until("a put is sent before its deadline", || {
-        let failure = client.kv_with(Some(&Context::with_timeout_ms(500))).put("a", "1").expect_err("no leader");
-        assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{failure:?}");
-        failure.outcome == ETCD_MAYBE_APPLIED
+        let failure = client.kv().put("a", "1").timeout(ms(500)).wait().expect_err("no leader");
+        assert_eq!(failure.kind(), ErrorKind::DeadlineExceeded, "{failure:?}");
+        failure.outcome() == Outcome::MaybeApplied
     });
 }
 
@@ -63,28 +65,31 @@ fn kv_get_retry() {
     if skips() {
         return;
     }
-    assert_eq!(with_lost_answer(&Store::with(&["cut"]), "Range", |kv| kv.get("cut")).expect("a get").value(), "old");
+    assert_eq!(
+        with_lost_answer(&Store::with(&["cut"]), "Range", |kv| kv.get("cut").wait()).expect("a get").value_text(),
+        "old"
+    );
 }
 
 #[test]
 fn kv_put_fail_get_retry() {
     let (server, client) = stopped();
-    not_applied(client.kv().put("a", "new"), ETCD_ERR_CLUSTER);
+    not_applied(client.kv().put("a", "new").wait(), ErrorKind::Cluster);
     server.restart();
-    assert_eq!(client.kv().get("a").expect("a get").value(), "old");
+    assert_eq!(client.kv().get("a").wait().expect("a get").value_text(), "old");
 }
 
 #[test]
 fn kv_get_stopped_server_and_close() {
     let (_server, client) = stopped();
-    client.close(30_000).expect("a close");
+    client.close(Duration::from_secs(30)).expect("a close");
 }
 
 #[test]
 fn kv_put_stopped_server_and_close() {
     let (_server, client) = stopped();
-    not_applied(client.kv().put_with("a", "new", &with_ttl_ms(100_000)), ETCD_ERR_CLUSTER);
-    client.close(30_000).expect("a close");
+    not_applied(client.kv().put_with("a", "new", &with_ttl_ms(100_000)).wait(), ErrorKind::Cluster);
+    client.close(Duration::from_secs(30)).expect("a close");
 }
 
 #[test]
@@ -93,23 +98,23 @@ fn kv_put_at_most_once() {
         return;
     }
     let store = Store::empty();
-    let assert_sent_once = |method, write: fn(Kv<'_>) -> KvResult| {
+    let assert_sent_once = |method, write: fn(Kv<'_>) -> Result<()>| {
         let before = store.server.count_of_calls(method);
         let failure = with_lost_answer(&store, method, write).expect_err("no answer");
-        assert_eq!((failure.outcome, store.server.count_of_calls(method)), (ETCD_MAYBE_APPLIED, before + 1));
+        assert_eq!((failure.outcome(), store.server.count_of_calls(method)), (Outcome::MaybeApplied, before + 1));
     };
-    assert_sent_once("Put", |kv| kv.put("cut", "1"));
-    assert_sent_once("Txn", |kv| kv.put_with("cut", "2", &if_revision(0)));
-    assert_sent_once("Txn", |kv| kv.commit(&Txn::new().get("cut").otherwise().txn(&puts(1))));
-    assert_sent_once("DeleteRange", |kv| kv.delete("cut"));
+    assert_sent_once("Put", |kv| kv.put("cut", "1").wait().map(drop));
+    assert_sent_once("Txn", |kv| kv.put_with("cut", "2", &if_revision(0)).wait().map(drop));
+    assert_sent_once("Txn", |kv| kv.commit(&Txn::new().get("cut").otherwise().nested(&puts(1))).wait().map(drop));
+    assert_sent_once("DeleteRange", |kv| kv.delete("cut").wait().map(drop));
 }
 
 #[test]
 fn txn_write_fail() {
     let (server, client) = stopped();
-    not_applied(client.kv().commit(&Txn::new().put("a", "new")), ETCD_ERR_CLUSTER);
+    not_applied(client.kv().commit(&Txn::new().put("a", "new")).wait(), ErrorKind::Cluster);
     server.restart();
-    assert_eq!(client.kv().get("a").expect("a get").value(), "old");
+    assert_eq!(client.kv().get("a").wait().expect("a get").value_text(), "old");
 }
 
 #[test]
@@ -118,7 +123,7 @@ fn txn_read_retry() {
         return;
     }
     let (store, get) = (Store::with(&["cut"]), Txn::new().get("cut"));
-    for txn in [Txn::new().txn(&get), Txn::new().if_value("cut", ETCD_EQUAL, "old"), get] {
-        assert!(with_lost_answer(&store, "Txn", |kv| kv.commit(&txn)).expect("a commit").succeeded);
+    for txn in [Txn::new().nested(&get), Txn::new().when(Compare::value("cut", Relation::Equal, "old")), get] {
+        assert!(with_lost_answer(&store, "Txn", |kv| kv.commit(&txn).wait()).expect("a commit").succeeded);
     }
 }

@@ -1,37 +1,37 @@
 //! What the tests of watches share.
 
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Failure, KvEvent, KvEvents, KvWatch, KvWatcher};
+use etcd_client::kv::{Batch, Event, EventKind, WatchOptions, Watcher};
+use etcd_client::{Client, ErrorKind, Result};
+use etcd_test_clients::PATIENT;
 use etcd_test_support::{Relay, wait_for};
 
-use crate::kv::store::Store;
-
-pub(super) const PATIENCE_MS: i64 = 60_000;
+use crate::kv::store::{Store, config_at};
+use crate::kv::watchers::next_events;
 
 /// A watcher whose watch etcd has.
-pub(super) fn watch_with(client: &Client, key: &str, options: KvWatch<'_>) -> KvWatcher {
-    let watcher = client.kv().watch(key, &options).expect("a watcher");
-    despite_outages(|| watcher.ready()).expect("a watch");
+pub(super) fn watch_with(client: &Client, key: &str, options: WatchOptions) -> Watcher {
+    let watcher = client.kv().watch_with(key, &options).expect("a watcher");
+    despite_outages(|| watcher.ready().wait()).expect("a watch");
     watcher
 }
 
-pub(super) fn watch_key(client: &Client, key: &str) -> KvWatcher {
-    watch_with(client, key, KvWatch::default())
+pub(super) fn watch_key(client: &Client, key: &str) -> Watcher {
+    watch_with(client, key, WatchOptions::new())
 }
 
-pub(super) fn next(watcher: &KvWatcher) -> Result<KvEvents, Failure> {
-    despite_outages(|| watcher.next_within(PATIENCE_MS))
+pub(super) fn next(watcher: &mut Watcher) -> Result<Batch> {
+    despite_outages(|| watcher.next().timeout(PATIENT).wait())
 }
 
-fn despite_outages<T>(call: impl Fn() -> Result<T, Failure>) -> Result<T, Failure> {
-    let is_outage = |result: &Result<T, Failure>| matches!(result, Err(Failure { status: ETCD_ERR_CLUSTER, .. }));
+fn despite_outages<T>(mut call: impl FnMut() -> Result<T>) -> Result<T> {
+    let is_outage = |result: &Result<T>| result.as_ref().is_err_and(|failure| failure.kind() == ErrorKind::Cluster);
     wait_for("the end of the outage", || Some(call()).filter(|result| !is_outage(result)))
 }
 
 /// A client whose connections the test can cut.
 pub(super) fn behind_balancer(store: &Store) -> (Relay, Client) {
     let balancer = Relay::to(store.server.endpoint());
-    let client = Config::new(&[balancer.endpoint()]).patient().build();
+    let client = Client::new(config_at(balancer.endpoint())).expect("a client");
     (balancer, client)
 }
 
@@ -39,27 +39,27 @@ pub(super) fn behind_balancer(store: &Store) -> (Relay, Client) {
 pub(super) fn write(store: &Store, changes: &str) -> i64 {
     changes.split(' ').fold(0, |_, change| match change.split_once('=') {
         Some((key, value)) => store.oracle.put(key, value),
-        None => store.kv().delete(&change[1..]).expect("a delete").revision,
+        None => store.kv().delete(&change[1..]).wait().expect("a delete").header.revision,
     })
 }
 
 /// In the notation of [`write`].
-pub(super) fn shown(events: &[KvEvent]) -> String {
-    let show = |KvEvent { is_delete, kv, .. }: &KvEvent| match is_delete {
-        true => format!("-{}", kv.key.escape_ascii()),
-        false => format!("{}={}", kv.key.escape_ascii(), kv.value.escape_ascii()),
+pub(super) fn shown(events: &[Event]) -> String {
+    let show = |Event { kind, kv, .. }: &Event| match kind {
+        EventKind::Delete => format!("-{}", kv.key().escape_ascii()),
+        EventKind::Put => format!("{}={}", kv.key().escape_ascii(), kv.value().escape_ascii()),
     };
     events.iter().map(show).collect::<Vec<_>>().join(" ")
 }
 
 #[track_caller]
-pub(super) fn assert_sees(watcher: &KvWatcher, changes: &str) {
-    assert_eq!(shown(&watcher.events(changes.split(' ').count())), changes);
+pub(super) fn assert_sees(watcher: &mut Watcher, changes: &str) {
+    assert_eq!(shown(&next_events(watcher, changes.split(' ').count())), changes);
 }
 
 /// Makes the changes, which must be the watcher's next events.
 #[track_caller]
-pub(super) fn assert_follows(store: &Store, watcher: &KvWatcher, changes: &str) {
+pub(super) fn assert_follows(store: &Store, watcher: &mut Watcher, changes: &str) {
     write(store, changes);
     assert_sees(watcher, changes);
 }

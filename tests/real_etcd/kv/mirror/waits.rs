@@ -1,15 +1,15 @@
-//! What ends `etcd_mirror_wait` and `etcd_mirror_changed`.
+//! What ends `Mirror::wait_for`, `Mirror::sync` and `Mirror::changed`.
 
-use std::ptr::{null, null_mut};
-use std::sync::atomic::AtomicPtr;
 use std::thread;
+use std::time::Duration;
 
-use etcd_test_harness::Context;
-use etcd_test_harness::capi::recipes::mirror::{etcd_mirror_changed, etcd_mirror_wait};
-use etcd_test_harness::capi::status::*;
+use etcd_client::kv::{GetOptions, Txn};
+use etcd_client::{Context, ErrorKind};
+use etcd_test_clients::{PATIENT, ms};
 
-use super::{blocked, keys, loaded, patient, reach};
-use crate::kv::store::{Store, invalid, not_applied};
+use super::{blocked, keys, loaded, patient, reach, sync};
+use crate::kv::comparable::{all_stored, to_found};
+use crate::kv::store::{Store, client_of, invalid, not_applied, v3_only};
 
 #[test]
 fn a_wait_ends_at_a_revision_that_etcd_reaches_later_with_another_key() {
@@ -19,10 +19,10 @@ fn a_wait_ends_at_a_revision_that_etcd_reaches_later_with_another_key() {
         blocked(scope, || reach(&mirror, store.base + 2));
         reach(&mirror, store.oracle.put("m/a", ""));
         assert_eq!(keys(&mirror), ["m/a"]);
-        not_applied(mirror.wait(Some(&Context::with_timeout_ms(50)), store.base + 2), ETCD_ERR_DEADLINE_EXCEEDED);
+        not_applied(mirror.wait_for(store.base + 2).timeout(ms(50)).wait(), ErrorKind::DeadlineExceeded);
         store.oracle.put("other", "");
     });
-    invalid(mirror.wait(None, -2), "revision");
+    invalid(mirror.wait_for(-2).wait(), "revision");
 }
 
 #[test]
@@ -30,36 +30,42 @@ fn a_wait_for_the_present_includes_all_earlier_writes() {
     let store = Store::with(&["m/a", "m/b"]);
     for round in 0..12 {
         // A watch that starts after a write gets its first events late, so that reads have to decide.
-        let mirror = store.kv().mirror("m/").expect("a mirror");
+        let mirror = store.client.mirror("m/").expect("a mirror");
         let deadline = patient();
-        while mirror.revision() == 0 {
-            store.client.kv_with(Some(&deadline)).put("other", "").expect("a put");
+        while mirror.revision().is_none() {
+            store.client.kv().put("other", "").context(&deadline).wait().expect("a put");
         }
-        let written = if round % 3 == 0 { store.kv().delete("m/b") } else { store.kv().put("m/b", "") };
-        written.and_then(|_| store.kv().put("other", "")).expect("writes");
-        reach(&mirror, -1);
-        assert_eq!(mirror.get("m/b").expect("a get"), store.kv().get("m/b").expect("a get"));
+        if round % 3 == 0 {
+            store.kv().delete("m/b").wait().expect("a delete");
+        } else {
+            store.kv().put("m/b", "").wait().expect("a put");
+        }
+        store.kv().put("other", "").wait().expect("a put");
+        sync(&mirror);
+        let expected = to_found(&store.kv().get("m/b").wait().expect("a get"));
+        assert_eq!(to_found(&mirror.get_with("m/b", &GetOptions::new()).expect("a get")), expected);
+        assert_eq!(all_stored(mirror.get("m/b").expect("a get").as_slice()), expected.kvs);
     }
 }
 
 #[test]
 fn only_the_first_state_and_its_own_keys_count_as_changes() {
     let store = Store::empty();
-    let mirror = store.kv().mirror("m/").expect("a mirror");
-    let changed = |known| mirror.changed(Some(&patient()), known).expect("a change");
+    let mirror = store.client.mirror("m/").expect("a mirror");
+    let changed = |known| mirror.changed(known).timeout(PATIENT).wait().expect("a change");
     assert_eq!(changed(0), store.base);
     reach(&mirror, store.oracle.put("other", ""));
-    not_applied(mirror.changed(Some(&Context::with_timeout_ms(50)), store.base), ETCD_ERR_DEADLINE_EXCEEDED);
+    not_applied(mirror.changed(store.base).timeout(ms(50)).wait(), ErrorKind::DeadlineExceeded);
     let put = thread::scope(|scope| {
         let waiting = blocked(scope, || changed(store.base));
         store.oracle.put("m/a", "");
         waiting.join().expect("no panic")
     });
     assert_eq!(put, store.base + 2);
-    store.kv().delete("m/a").expect("a delete");
+    store.kv().delete("m/a").wait().expect("a delete");
     reach(&mirror, store.oracle.put("other", ""));
     assert_eq!(changed(put), put + 2, "the mirror's revision, not that of the change");
-    invalid(mirror.changed(None, -1), "known_revision");
+    invalid(mirror.changed(-1).wait(), "known_revision");
 }
 
 #[test]
@@ -67,41 +73,34 @@ fn cancelling_and_closing_end_a_wait() {
     let store = Store::empty();
     let (mirror, context) = (loaded(&store.client, "m/"), Context::new());
     thread::scope(|scope| {
-        blocked(scope, || not_applied(mirror.changed(None, store.base), ETCD_ERR_CLOSED));
-        let cancelled = blocked(scope, || mirror.wait(Some(&context), i64::MAX));
+        blocked(scope, || not_applied(mirror.changed(store.base).wait(), ErrorKind::Closed));
+        let cancelled = blocked(scope, || mirror.wait_for(i64::MAX).context(&context).wait());
         context.cancel();
         let result = cancelled.join().expect("no panic");
-        store.client.close(60_000).expect("a close");
-        not_applied(result, ETCD_ERR_CANCELED);
+        store.client.close(Duration::from_secs(60)).expect("a close");
+        not_applied(result, ErrorKind::Canceled);
     });
-    not_applied(mirror.get("m/a"), ETCD_ERR_CLOSED);
-    not_applied(store.kv().mirror("m/"), ETCD_ERR_CLOSED);
+    not_applied(mirror.get("m/a"), ErrorKind::Closed);
+    not_applied(store.client.mirror("m/"), ErrorKind::Closed);
 }
 
 #[test]
-fn freeing_ends_all_waits() {
+fn dropping_ends_all_waits() {
     let store = Store::empty();
     let mirror = loaded(&store.client, "m/");
-    let [first, second] = [mirror.raw(); 2].map(AtomicPtr::new);
+    let wait = mirror.wait_for(i64::MAX);
+    let change = mirror.changed(i64::MAX);
     thread::scope(|scope| {
-        // SAFETY: the header allows a free while these calls wait.
-        let calls = unsafe {
-            [
-                blocked(scope, || etcd_mirror_wait(first.into_inner(), null(), i64::MAX, null_mut())),
-                blocked(scope, || etcd_mirror_changed(second.into_inner(), null(), i64::MAX, null_mut(), null_mut())),
-            ]
-        };
+        blocked(scope, || not_applied(wait.wait(), ErrorKind::Closed));
+        blocked(scope, || not_applied(change.wait(), ErrorKind::Closed));
         drop(mirror);
-        assert_eq!(calls.map(|call| call.join().expect("no panic")), [ETCD_ERR_CLOSED; 2]);
     });
 }
 
 mod slow {
-    use etcd_test_harness::Txn;
     use etcd_test_support::etcd_program::skips_without;
 
     use super::*;
-    use crate::kv::store::{config, v3_only};
 
     #[test]
     fn a_server_that_proves_its_progress_does_not_compare_a_large_mirror() {
@@ -109,19 +108,19 @@ mod slow {
             return;
         }
         let server = v3_only().version("3.7").plain().start();
-        let client = config(&server).build();
+        let client = client_of(&server);
         // So many keys give a report half a second before the comparison.
         for part in 0..400 {
             let txn = (0..125).fold(Txn::new(), |txn, number| txn.put(format!("m/{part}/{number}"), ""));
-            client.kv().commit(&txn).expect("puts");
+            client.kv().commit(&txn).wait().expect("puts");
         }
         let mirror = loaded(&client, "m/");
-        reach(&mirror, client.kv().put("m/last", "").expect("a put").revision);
+        reach(&mirror, client.kv().put("m/last", "").wait().expect("a put").header.revision);
         let before = server.count_of_calls("Txn");
         for _ in 0..10 {
-            let revision = client.kv().put("other", "").expect("a put").revision;
-            reach(&mirror, -1);
-            assert_eq!(mirror.revision(), revision);
+            let revision = client.kv().put("other", "").wait().expect("a put").header.revision;
+            sync(&mirror);
+            assert_eq!(mirror.revision(), Some(revision));
         }
         assert_eq!(server.count_of_calls("Txn"), before);
     }

@@ -1,13 +1,12 @@
 //! Watchers whose history is compacted or replaced.
 
-use std::sync::mpsc;
-
-use etcd_test_harness::capi::refusal_codes::*;
-use etcd_test_harness::{Client, Config, Context, KvWatch};
+use etcd_client::kv::{EventKind, WatchOptions};
+use etcd_client::{ApiCode, Client};
+use etcd_test_clients::PATIENT;
 use etcd_test_support::{EtcdServer, Relay, refused_endpoint, wait_until};
 
-use super::{assert_state, ready, text};
-use crate::kv::store::{Store, config, refused, v3_only};
+use super::{assert_state, next_batch, next_result, ready, text};
+use crate::kv::store::{Store, client_of, config_at, refused, v3_only};
 
 /// A server with a client that reaches it through a proxy, and one that reaches it directly.
 struct Proxied {
@@ -21,8 +20,8 @@ impl Proxied {
     fn start() -> Proxied {
         let server = v3_only().plain().without_auth().start();
         let proxy = Relay::to(server.endpoint());
-        let client = Config::new(&[proxy.endpoint()]).patient().build();
-        Proxied { client, direct: config(&server).build(), proxy, server }
+        let client = Client::new(config_at(proxy.endpoint())).expect("a client");
+        Proxied { client, direct: client_of(&server), proxy, server }
     }
 
     fn put(&self, key: &str, value: &str) -> i64 {
@@ -31,38 +30,44 @@ impl Proxied {
 
     fn while_disconnected(&self, body: impl FnOnce()) {
         let nowhere = refused_endpoint();
-        self.client.set_endpoints(&[nowhere.endpoint()]).expect("an endpoint");
+        self.client.set_endpoints([nowhere.endpoint()]).expect("an endpoint");
         self.proxy.cut();
         body();
-        self.client.set_endpoints(&[self.proxy.endpoint()]).expect("an endpoint");
+        self.client.set_endpoints([self.proxy.endpoint()]).expect("an endpoint");
     }
 }
 
 #[test]
 fn a_lost_history_is_a_final_error_or_a_state() {
     let store = Store::with(&["a", "b", "c"]);
-    store.kv().compact(store.base + 3, true).expect("a compaction");
+    store.kv().compact_physically(store.base + 3).wait().expect("a compaction");
     for (revision, code, index) in [
-        (store.base + 1, ETCD_API_COMPACTED, store.base + 2),
-        (store.base + 4, ETCD_API_FUTURE_REVISION, 0),
-        (i64::MAX, ETCD_API_FUTURE_REVISION, 0),
+        (store.base + 1, ApiCode::COMPACTED, Some(store.base.cast_unsigned() + 2)),
+        (store.base + 4, ApiCode::FUTURE_REVISION, None),
+        (i64::MAX, ApiCode::FUTURE_REVISION, None),
     ] {
-        let watch = || store.kv().watch("", &KvWatch::prefix().after(revision)).expect("a watcher");
-        let watcher = watch();
-        assert_eq!(refused(watcher.result(), code).api_index, index as u64);
-        refused(watcher.result(), code);
-        refused(watcher.ready(), code);
-        refused(watcher.start(None, drop).0, code);
+        let watch = || {
+            store.kv().watch_with("", &WatchOptions::new().prefix(true).after_revision(revision)).expect("a watcher")
+        };
+        let mut watcher = watch();
+        assert_eq!(refused(next_result(&mut watcher), code).api_index(), index);
+        refused(next_result(&mut watcher), code);
+        refused(watcher.ready().wait(), code);
 
-        let (watcher, (sender, received)) = (watch(), mpsc::channel());
-        watcher.start(None, move |result| sender.send(result).expect("a receiver")).0.expect("a start");
-        let codes = received.iter().map(|result| result.expect_err("an error").api_code);
-        assert_eq!(codes.filter(|code| *code != 0).collect::<Vec<_>>(), [code]);
+        // The iterator ends after the error. An outage has no code.
+        let codes = watch().into_iter().filter_map(|result| result.expect_err("an error").api_code());
+        assert_eq!(codes.collect::<Vec<_>>(), [code]);
 
-        assert_state(&ready(&store.client, "", KvWatch::prefix().after(revision).with_state()), "a=old b=old c=old");
+        assert_state(
+            &mut ready(&store.client, "", WatchOptions::new().prefix(true).after_revision(revision).state(true)),
+            "a=old b=old c=old",
+        );
     }
-    for options in [KvWatch::prefix(), KvWatch::prefix().with_state()] {
-        assert_eq!(text(&ready(&store.client, "", options.after(store.base + 2)).batch().events), "c=old");
+    for options in [WatchOptions::new().prefix(true), WatchOptions::new().prefix(true).state(true)] {
+        assert_eq!(
+            text(&next_batch(&mut ready(&store.client, "", options.after_revision(store.base + 2))).events),
+            "c=old"
+        );
     }
 }
 
@@ -71,14 +76,14 @@ fn a_lost_history_is_a_final_error_or_a_state() {
 fn a_quiet_watcher_follows_the_revision_of_the_store_and_so_survives_a_compaction() {
     let etcd = Proxied::start();
     etcd.put("k", "old");
-    let watcher = ready(&etcd.client, "k", KvWatch::default());
+    let mut watcher = ready(&etcd.client, "k", WatchOptions::new());
     let [.., revision] = ["1", "2", "3"].map(|value| etcd.put("other", value));
-    etcd.direct.kv().compact(revision, true).expect("a compaction");
-    refused(ready(&etcd.client, "k", KvWatch::default().after(1)).result(), ETCD_API_COMPACTED);
-    let _ahead = ready(&etcd.client, "k", KvWatch::default().after(revision));
-    wait_until("the revision rises", || watcher.revision() == revision);
+    etcd.direct.kv().compact_physically(revision).wait().expect("a compaction");
+    refused(next_result(&mut ready(&etcd.client, "k", WatchOptions::new().after_revision(1))), ApiCode::COMPACTED);
+    let _ahead = ready(&etcd.client, "k", WatchOptions::new().after_revision(revision));
+    wait_until("the revision rises", || watcher.revision() == Some(revision));
     etcd.while_disconnected(|| _ = etcd.put("k", "new"));
-    assert_eq!(text(&watcher.batch().events), "k=new");
+    assert_eq!(text(&next_batch(&mut watcher).events), "k=new");
 }
 
 // Older servers erase the delete, and accept the watch all the same.
@@ -86,18 +91,17 @@ fn a_quiet_watcher_follows_the_revision_of_the_store_and_so_survives_a_compactio
 fn a_delete_at_the_revision_of_a_compaction_is_not_missed_in_silence() {
     let etcd = Proxied::start();
     etcd.put("k", "old");
-    let [plain, with_state] =
-        [false, true].map(|state| ready(&etcd.client, "k", KvWatch { state, ..KvWatch::default() }));
-    assert_state(&with_state, "k=old");
+    let [plain, mut with_state] = [false, true].map(|state| ready(&etcd.client, "k", WatchOptions::new().state(state)));
+    assert_state(&mut with_state, "k=old");
     etcd.while_disconnected(|| {
-        let revision = etcd.direct.kv().delete("k").expect("a delete").revision;
-        etcd.direct.kv().compact(revision, true).expect("a compaction");
+        let revision = etcd.direct.kv().delete("k").wait().expect("a delete").header.revision;
+        etcd.direct.kv().compact_physically(revision).wait().expect("a compaction");
         etcd.put("k", "new");
     });
-    for watcher in [plain, with_state] {
-        match watcher.result() {
-            Ok(batch) => assert!(batch.is_state || batch.events[0].is_delete, "{batch:?}"),
-            Err(failure) => assert_eq!(failure.api_code, ETCD_API_COMPACTED),
+    for mut watcher in [plain, with_state] {
+        match next_result(&mut watcher) {
+            Ok(batch) => assert!(batch.is_state || batch.events[0].kind == EventKind::Delete, "{batch:?}"),
+            Err(failure) => assert_eq!(failure.api_code(), Some(ApiCode::COMPACTED)),
         }
     }
 }
@@ -105,28 +109,33 @@ fn a_delete_at_the_revision_of_a_compaction_is_not_missed_in_silence() {
 #[test]
 fn a_watcher_that_starts_at_a_compacted_delete_gets_it_or_learns_where_to_go_on() {
     let store = Store::with(&["jobs/a"]);
-    let deleted = store.kv().delete("jobs/a").expect("a delete").revision;
-    store.kv().compact(deleted, true).expect("a compaction");
+    let deleted = store.kv().delete("jobs/a").wait().expect("a delete").header.revision;
+    store.kv().compact_physically(deleted).wait().expect("a compaction");
     store.oracle.put("jobs/b", "new");
-    let watch = |revision| store.kv().watch("jobs/", &KvWatch::prefix().after(revision)).expect("a watcher");
-    match watch(deleted - 1).result() {
-        Ok(batch) => assert!(batch.events[0].is_delete, "{batch:?}"),
-        Err(failure) => assert_eq!((failure.api_code, failure.api_index), (ETCD_API_COMPACTED, deleted as u64)),
+    let watch = |revision| {
+        store.kv().watch_with("jobs/", &WatchOptions::new().prefix(true).after_revision(revision)).expect("a watcher")
+    };
+    match next_result(&mut watch(deleted - 1)) {
+        Ok(batch) => assert!(batch.events[0].kind == EventKind::Delete, "{batch:?}"),
+        Err(failure) => assert_eq!(
+            (failure.api_code(), failure.api_index()),
+            (Some(ApiCode::COMPACTED), Some(deleted.cast_unsigned()))
+        ),
     }
-    assert_eq!(text(&watch(deleted).batch().events), "jobs/b=new");
+    assert_eq!(text(&next_batch(&mut watch(deleted)).events), "jobs/b=new");
 }
 
 #[test]
 fn a_mirror_of_an_empty_prefix_finds_the_keys_of_a_recreated_cluster_below_its_revision() {
     let etcd = Proxied::start();
     _ = ["1", "2"].map(|value| etcd.put("other", value));
-    let mirror = etcd.client.kv().mirror("m/").expect("a mirror");
-    mirror.wait(Some(&Context::with_timeout_ms(60_000)), -1).expect("a state");
+    let mirror = etcd.client.mirror("m/").expect("a mirror");
+    mirror.sync().timeout(PATIENT).wait().expect("a state");
     etcd.while_disconnected(|| {
         etcd.server.start_anew();
         _ = ["m/a", "other", "other"].map(|key| etcd.put(key, "new"));
     });
-    wait_until("the mirror has the key", || !mirror.get("m/a").expect("a get").kvs.is_empty());
+    wait_until("the mirror has the key", || mirror.get("m/a").expect("a get").is_some());
     assert_eq!(mirror.replacements(), 1);
 }
 
@@ -135,22 +144,22 @@ fn a_cluster_that_is_recreated_with_the_same_id_brings_a_new_state() {
     let etcd = Proxied::start();
     etcd.put("a", "old");
     let revision = etcd.put("b", "old");
-    let [plain, with_state] =
-        [false, true].map(|state| ready(&etcd.client, "", KvWatch { state, ..KvWatch::prefix() }));
-    assert_state(&with_state, "a=old b=old");
+    let [mut plain, mut with_state] =
+        [false, true].map(|state| ready(&etcd.client, "", WatchOptions::new().prefix(true).state(state)));
+    assert_state(&mut with_state, "a=old b=old");
     etcd.while_disconnected(|| {
         etcd.server.start_anew();
         etcd.put("a", "younger");
     });
-    refused(plain.result(), ETCD_API_FUTURE_REVISION);
-    assert_state(&with_state, "a=younger");
-    assert_eq!(with_state.revision(), revision - 1);
+    refused(next_result(&mut plain), ApiCode::FUTURE_REVISION);
+    assert_state(&mut with_state, "a=younger");
+    assert_eq!(with_state.revision(), Some(revision - 1));
     etcd.put("b", "younger");
-    assert_eq!(text(&with_state.batch().events), "b=younger");
+    assert_eq!(text(&next_batch(&mut with_state).events), "b=younger");
 
     etcd.while_disconnected(|| {
         etcd.server.start_anew();
         _ = ["a", "b", "c"].map(|key| etcd.put(key, "ahead"));
     });
-    assert_state(&with_state, "a=ahead b=ahead c=ahead");
+    assert_state(&mut with_state, "a=ahead b=ahead c=ahead");
 }
