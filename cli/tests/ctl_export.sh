@@ -138,6 +138,13 @@ printf '%2000000s' '' >&3
 kill $!; code=0; wait $! || code=$?
 err=$(<stopped); expect_code 5; expect_err_has "wrote 1024 keys"
 
+for command in 'ctl get twice' 'ctl version' --version; do
+    code=0; ran="etcdc $command >&-"
+    # shellcheck disable=SC2086 # several words
+    err=$("$ETCDC" $command 2>&1 >&-) || code=$?
+    [ "$code" -ne 0 ] || fail "expected a failure"
+    expect_err_has "stdout is closed"
+done
 code=0; ran="etcdc ctl export >&-"
 err=$("$ETCDC" ctl export twice 2>&1 >&-) || code=$?
 expect_code 6; expect_err_has "the output cannot be written"

@@ -12,11 +12,28 @@ use std::sync::LazyLock;
 const BUFFER_BYTES: usize = 64 << 10;
 
 /// Stdout. What stays in its buffer is written at the end of the command.
-pub type Out = BufWriter<io::Stdout>;
+pub type Out = BufWriter<Stdout>;
 
+/// Call it before anything is opened, because that would take the place of a closed stdout.
 pub fn stdout() -> Out {
+    static IS_OPEN: LazyLock<bool> = LazyLock::new(|| as_file(io::stdout()).is_ok());
     // On a terminal, the lines must keep their order with those of stderr.
-    BufWriter::with_capacity(if Stream::Stdout.is_terminal() { 0 } else { BUFFER_BYTES }, io::stdout())
+    BufWriter::with_capacity(if Stream::Stdout.is_terminal() { 0 } else { BUFFER_BYTES }, Stdout { is_open: *IS_OPEN })
+}
+
+/// Unlike `io::Stdout`, it does not pretend to write to a closed stream.
+pub struct Stdout {
+    is_open: bool,
+}
+
+impl Write for Stdout {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        if self.is_open { io::stdout().write(bytes) } else { Err(io::Error::other("stdout is closed")) }
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        io::stdout().flush()
+    }
 }
 
 pub fn write_completion(out: &mut Out, shell: clap_complete::Shell, mut command: clap::Command) -> io::Result<()> {

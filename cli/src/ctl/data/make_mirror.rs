@@ -17,7 +17,7 @@ use crate::ctl::line::commands::MakeMirror;
 use crate::ctl::line::flags::Given;
 use crate::ctl::output::counted;
 use crate::output::progress::{self, Unit};
-use crate::output::{Stream, tell};
+use crate::output::{self, Stream, tell};
 
 /// A write that times out ends the mirror, so the default is generous.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(60);
@@ -210,6 +210,7 @@ fn print_counts() -> io::Result<()> {
         thread::sleep(COUNT_INTERVAL);
         let count = WRITTEN.load(Ordering::Relaxed);
         let line = if Stream::Stdout.is_terminal() { counted(count, "write") + " so far" } else { count.to_string() };
-        progress::suspend(|| writeln!(io::stdout(), "{line}"))?;
+        let mut out = output::stdout();
+        progress::suspend(|| writeln!(out, "{line}").and_then(|()| out.flush()))?;
     }
 }
