@@ -1,9 +1,10 @@
 //! `health`: checks each member directly, because the cluster responds as long as any member does.
 //!
-//! `survey.rs` asks the cluster, with a `probe.rs` for each member. `verdict.rs` concludes, and `screen.rs` shows all that
-//! on a terminal. This file has the lines for scripts.
+//! `survey.rs` asks the cluster, with a `probe.rs` for each member, and `releases.rs` says whether they may use v2.
+//! `verdict.rs` concludes, and `screen.rs` shows all that on a terminal. This file has the lines for scripts.
 
 mod probe;
+mod releases;
 mod screen;
 mod survey;
 mod verdict;

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 use etcd_client::admin::{Member, MemberStatus};
 use etcd_client::{ApiCode, Client, Config, Context, Error, Protocol};
 
+use super::releases::{Releases, V2Risk};
 use crate::failure::message;
 
 /// The key that the checks read and compare, and never write.
@@ -21,8 +22,6 @@ pub struct Plan<'a> {
     pub leader_limit: &'a Context,
     /// The ids of the cluster's members, if it has listed them.
     pub member_ids: Vec<u64>,
-    /// /health is a read over v2 at a member that serves it, and that crashes any other member on etcd 3.6.
-    pub must_avoid_v2: bool,
 }
 
 /// A client for the URLs that members advertise, or None if they are unusable. It has no login: those URLs may not be
@@ -66,12 +65,14 @@ impl Probe {
         Probe { urls: vec![url.to_owned()], ..Probe::default() }
     }
 
-    pub fn run(&mut self, plan: &Plan<'_>) {
+    pub fn run(&mut self, plan: &Plan<'_>, releases: &Releases) {
         if self.is_proxy() {
             // It lists only itself, and tells nothing about a cluster with passwords without a login.
-            self.error = self.ask(plan.client, plan).err();
+            self.error = self.ask(plan.client, plan, releases).err();
         } else if let Some(client) = connect(plan.config, &self.urls) {
-            self.error = self.ask(&client, plan).err();
+            self.error = self.ask(&client, plan, releases).err();
+        } else {
+            releases.record(None);
         }
         // A proxy lists itself, without an id.
         let is_stranger = |leader: &Member| {
@@ -84,13 +85,17 @@ impl Probe {
         }
     }
 
-    fn ask(&mut self, client: &Client, plan: &Plan<'_>) -> Result<(), Error> {
-        self.version = Some(client.version().context(plan.limit).wait()?.server);
+    fn ask(&mut self, client: &Client, plan: &Plan<'_>, releases: &Releases) -> Result<(), Error> {
+        let version = client.version().context(plan.limit).wait();
+        releases.record(Some(&version));
+        self.version = Some(version?.server);
         let leader = client.members().leader().context(plan.leader_limit).wait();
         self.wants_login = leader.as_ref().is_err_and(|error| error.http_status() == Some(401));
         self.leader = leader.ok();
+        // /health is a read over v2 at a member that serves it.
+        let must_avoid_v2 = client.protocol() != Protocol::V3 && releases.risk() != V2Risk::None;
         let start = Instant::now();
-        let health = if plan.must_avoid_v2 && client.protocol() != Protocol::V3 {
+        let health = if must_avoid_v2 {
             is_healthy_over_v3(client, plan.limit)
         } else {
             client.health(None).context(plan.limit).wait()

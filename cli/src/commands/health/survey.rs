@@ -1,13 +1,14 @@
 //! What `health` finds out about a cluster, within one timeout.
 
 use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use etcd_client::admin::{Alarm, MemberStatus};
 use etcd_client::keys::SetOptions;
-use etcd_client::{ApiCode, Client, Config, Context, Error, Pending, Protocol};
+use etcd_client::{ApiCode, Client, Context, Error, Pending, Protocol};
 
 use super::probe::{self, HEALTH_KEY, Plan, Probe};
+use super::releases::{Releases, V2Risk};
 use crate::connection::Connection;
 
 /// The gRPC statuses with which etcd refuses a write during its two alarms. The keys API has no codes for them.
@@ -22,7 +23,7 @@ pub enum Writes {
     Denied,
     NoSpace,
     Corrupt,
-    /// None was tried.
+    /// None was tried, because a member is on etcd 3.6.
     Unsafe,
 }
 
@@ -60,14 +61,7 @@ impl Survey {
         let limit = &limit_of(timeout);
         let leader_limit = &limit_of(timeout.map(|timeout| timeout * 3 / 4));
         let endpoints = client.endpoints()?;
-        let start = Instant::now();
         let listed = client.members().list().context(&limit_of(timeout.map(|timeout| timeout / 2))).wait();
-        // The advertised URLs may be out of reach, so they get a part of the timeout, and more on a link that is slow.
-        let listing_time = if listed.is_ok() { start.elapsed() } else { Duration::ZERO };
-        let protocol_limit = match timeout {
-            Some(timeout) => limit.child_with_timeout(timeout / 4 + listing_time * 2),
-            None => limit.child(),
-        };
         let mut survey = Survey {
             list_error: listed.as_ref().err().cloned(),
             probes: match listed {
@@ -80,8 +74,7 @@ impl Survey {
             leader_id: None,
         };
         let member_ids = survey.probes.iter().filter_map(|probe| probe.id).collect();
-        let must_avoid_v2 = must_avoid_v2(config, &survey.probes, &protocol_limit);
-        let plan = Plan { client, config, limit, leader_limit, member_ids, must_avoid_v2 };
+        let plan = Plan { client, config, limit, leader_limit, member_ids };
         let details = survey.start_details(&endpoints, &plan, wants_details);
         survey.check(&plan);
         if wants_details || survey.probes.iter().any(|probe| probe.wants_login) {
@@ -118,12 +111,13 @@ impl Survey {
 
     fn check(&mut self, plan: &Plan<'_>) {
         let has_list = self.has_list();
+        let releases = Releases::new(self.probes.len(), plan.client.request_timeout().map(|timeout| timeout / 3));
         thread::scope(|scope| {
             for probe in &mut self.probes {
-                scope.spawn(|| probe.run(plan));
+                scope.spawn(|| probe.run(plan, &releases));
             }
             if has_list {
-                self.writes = try_write(plan);
+                self.writes = try_write(plan, &releases);
             }
         });
     }
@@ -201,25 +195,24 @@ fn limit_of(timeout: Option<Duration>) -> Context {
     timeout.map_or_else(Context::new, Context::with_timeout)
 }
 
-/// v2 crashes a member on etcd 3.6, which need not be an endpoint. A client of all members finds that out, and chooses v3.
-fn must_avoid_v2(config: &Config, probes: &[Probe], limit: &Context) -> bool {
-    let urls: Vec<String> = probes.iter().filter_map(|probe| probe.urls.first().cloned()).collect();
-    if urls.len() < 2 {
-        return false;
+fn try_write(plan: &Plan<'_>, releases: &Releases) -> Writes {
+    if plan.client.protocol() == Protocol::V3 {
+        return try_write_with(plan.client, plan.limit);
     }
-    let Some(client) = probe::connect(config, &urls) else { return false };
-    client.members().list().context(limit).wait().ok();
-    client.protocol() == Protocol::V3
+    match releases.risk() {
+        V2Risk::None => try_write_with(plan.client, plan.limit),
+        V2Risk::Possible => match Client::new(plan.config.clone().protocol(Protocol::V3)) {
+            Ok(client) => try_write_with(&client, plan.limit),
+            Err(_) => Writes::Fail,
+        },
+        V2Risk::Certain => Writes::Unsafe,
+    }
 }
 
-fn try_write(plan: &Plan<'_>) -> Writes {
-    let client = plan.client;
-    if plan.must_avoid_v2 && client.protocol() == Protocol::V2 {
-        return Writes::Unsafe;
-    }
+fn try_write_with(client: &Client, limit: &Context) -> Writes {
     // No key has the modified index 1, so this write needs consensus but changes nothing.
     let never = SetOptions::new().prev_index(1);
-    let Err(error) = client.keys().set_with(HEALTH_KEY, "", &never).context(plan.limit).wait() else {
+    let Err(error) = client.keys().set_with(HEALTH_KEY, "", &never).context(limit).wait() else {
         return Writes::Work;
     };
     let has_status = |code| error.list().chain([error.clone()]).any(|error| error.grpc_code() == Some(code));
