@@ -1,7 +1,7 @@
 # The benchmarks, and the counts of a call: docs/contributing/performance.md. `make bench NAME=scan` runs the target measure-scan.
 
 # Each of these has a tiny round, and a driver of its name in benches/drivers. v3-member uses that of v3.
-DRIVEN_BENCHMARKS := v3 v3-member batching contention keys watch scan locks options breadth
+DRIVEN_BENCHMARKS := v3 v3-member batching contention keys watch scan locks options breadth rust etcdc
 # These are Rust tests in the fault laboratory.
 FAULT_BENCHMARKS := recovery lock-contest
 BENCHMARKS := $(DRIVEN_BENCHMARKS) $(FAULT_BENCHMARKS)
@@ -20,7 +20,7 @@ figures: ## release: Measure everything, and write the pages (an hour, as root)
 	@$(MAKE) --no-print-directory --jobs=1 --keep-going bench NAME='$(filter-out v3-member,$(BENCHMARKS))'
 
 .PHONY: $(addprefix measure-,$(BENCHMARKS))
-measure-keys measure-v3 measure-watch: measure-%:
+measure-keys measure-v3 measure-watch measure-rust: measure-%:
 	benches/drivers/$*
 
 measure-v3-member:
@@ -28,6 +28,9 @@ measure-v3-member:
 
 measure-batching measure-contention measure-scan measure-locks measure-options: measure-%:
 	$(BUILD) library && benches/drivers/$* "$(BUILT)"
+
+measure-etcdc:
+	$(BUILD) etcdc && benches/drivers/etcdc "$(PROGRAM)"
 
 # INSTALLED=PREFIX skips the build. ROWS, SEED and ROUNDS are the driver's options.
 measure-breadth: $(if $(INSTALLED),,staged)

@@ -177,7 +177,7 @@ lint: lint-rust lint-scripts ## develop: Run the linters of all languages
 
 lint-rust:
 	cargo fmt --all --check
-	rustfmt --edition 2024 --check tests/abi/fuzz/src/main.rs
+	rustfmt --edition 2024 --check tests/abi/fuzz/src/main.rs benches/programs/rust/src/main.rs
 	cargo clippy --workspace --all-targets -- -D warnings
 
 lint-scripts:
