@@ -72,8 +72,8 @@ pub use self::api::*;
 #[doc(hidden)]
 pub mod testing {
     pub use crate::common::faults;
-    #[cfg(any(test, feature = "test-fuzz"))]
-    pub use crate::common::fuzz::FuzzTarget;
+    #[cfg(any(test, feature = "test-faults"))]
+    pub use crate::common::fuzz;
     pub use crate::common::language::Language;
     pub use crate::common::memory::LARGE;
     pub use crate::common::status::Status;
@@ -106,11 +106,13 @@ pub mod testing {
     pub const GENERATED_HEADER: &str = env!("ETCD_GENERATED_HEADER");
 
     #[cfg(any(test, feature = "test-fuzz"))]
-    pub const FUZZ_TARGETS: &[&[FuzzTarget]] = &[
+    pub const FUZZ_TARGETS: &[&[fuzz::FuzzTarget]] = &[
         crate::net::dns::fuzz::TARGETS,
         crate::compat::auth::fuzz::TARGETS,
         crate::compat::keys::fuzz::TARGETS,
         crate::compat::watch::fuzz::TARGETS,
+        #[cfg(feature = "migrate")]
+        crate::migrate::fuzz::TARGETS,
         crate::net::fuzz::TARGETS,
         crate::net::grpc::fuzz::TARGETS,
         crate::net::tls::fuzz::TARGETS,

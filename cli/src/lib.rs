@@ -18,6 +18,9 @@ mod commands;
 mod connection;
 mod ctl;
 mod failure;
+#[cfg(any(test, feature = "test-fuzz"))]
+#[doc(hidden)]
+pub mod fuzz;
 mod input;
 mod migrate;
 mod output;

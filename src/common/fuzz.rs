@@ -1,5 +1,6 @@
 //! What the fuzz targets share, and their short, seeded form. Each folder that decodes a server's bytes has its targets
 //! in a `fuzz.rs`, and `lib.rs` lists them.
+#![allow(clippy::panic, clippy::indexing_slicing, reason = "only tests have this code")]
 
 use std::fmt::Debug;
 
@@ -24,7 +25,6 @@ pub fn same_however_split<T: PartialEq + Debug>(input: &[u8], decode: impl Fn(st
     whole
 }
 
-#[cfg(test)]
 impl FuzzTarget {
     /// Checks the seeds, and the same mutations of them in every run.
     pub fn check_mutations(&self, count: usize) {
@@ -49,7 +49,6 @@ impl FuzzTarget {
     }
 }
 
-#[cfg(test)]
 fn mutate(input: &mut Vec<u8>, other: &[u8], random: &mut fastrand::Rng) {
     const SPECIAL: &[u8] = b"\x00\x01\x7f\x80\xc0\xff\r\n \"\\/%-09";
     let [range, other_range] = [input.len(), other.len()].map(|length| {

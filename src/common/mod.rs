@@ -14,7 +14,7 @@
 pub mod backoff;
 pub mod error;
 pub mod faults;
-#[cfg(any(test, feature = "test-fuzz"))]
+#[cfg(any(test, feature = "test-faults"))]
 pub mod fuzz;
 pub mod key_value;
 pub mod language;

@@ -23,6 +23,8 @@ mod directory_ttl;
 mod entry;
 mod error;
 mod follow;
+#[cfg(any(test, feature = "test-fuzz"))]
+pub(crate) mod fuzz;
 mod lapse;
 mod leases;
 mod listing;

@@ -89,7 +89,7 @@ impl Record {
         put(PutRequest { key, value: self.text().into(), ..Default::default() })
     }
 
-    fn text(&self) -> String {
+    pub fn text(&self) -> String {
         let mut numbers = vec![self.modified_index, self.value_hash, self.name, self.lasts_until];
         if self.may_share_lease {
             numbers.push(1);

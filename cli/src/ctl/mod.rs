@@ -6,11 +6,11 @@ mod auth;
 mod client;
 mod cluster;
 mod compat;
-mod data;
+pub mod data;
 mod failure;
 mod line;
 mod lock;
-mod output;
+pub mod output;
 
 use std::ffi::OsString;
 use std::io::Write;
@@ -37,7 +37,7 @@ pub enum Name {
 }
 
 /// What the commands share.
-struct Ctl {
+pub struct Ctl {
     flags: Flags,
     style: Style,
     compat: Compat,

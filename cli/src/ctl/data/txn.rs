@@ -137,7 +137,7 @@ fn take_string(rest: &mut &[u8]) -> Result<Vec<u8>> {
     take_quoted(rest).ok_or_else(|| expected("a string in quotes, even for a number, with valid escapes"))
 }
 
-fn comparison(mut rest: &[u8]) -> Result<Compare> {
+pub fn comparison(mut rest: &[u8]) -> Result<Compare> {
     let rest = &mut rest;
     if take(rest, &["get ", "put ", "del "]).is_some() {
         return Err(expected("an empty line before the commands, even if there is no comparison"));
@@ -173,7 +173,7 @@ fn comparison(mut rest: &[u8]) -> Result<Compare> {
     })
 }
 
-fn add_operation(txn: Txn, line: &[u8]) -> Result<Txn> {
+pub fn add_operation(txn: Txn, line: &[u8]) -> Result<Txn> {
     let name = line.split(u8::is_ascii_whitespace).next().unwrap_or_default();
     let is_known = matches!(name, b"get" | b"put" | b"del");
     match if is_known { super::parse_line(line, expected)? } else { None } {

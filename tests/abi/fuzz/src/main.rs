@@ -5,12 +5,13 @@
 use std::sync::OnceLock;
 use std::{env, fs, process};
 
-use etcd_client::testing::{FUZZ_TARGETS, FuzzTarget};
+use etcd_client::testing::FUZZ_TARGETS;
+use etcd_client::testing::fuzz::FuzzTarget;
 
 static TARGET: OnceLock<&FuzzTarget> = OnceLock::new();
 
 fn choose_target() -> &'static FuzzTarget {
-    let mut targets = FUZZ_TARGETS.iter().copied().flatten();
+    let mut targets = FUZZ_TARGETS.iter().copied().flatten().chain(etcdc::fuzz::TARGETS);
     let Ok(name) = env::var("ETCD_FUZZ_TARGET") else {
         targets.for_each(write_seeds);
         process::exit(0);

@@ -1,7 +1,7 @@
 //! `import`: writes the keys that `export` or `get -w json` has printed. A file is read twice, so that a mistake in it
 //! changes nothing. `records.rs` reads, and `writer.rs` writes.
 
-mod records;
+pub mod records;
 mod writer;
 
 use std::fs::File;
