@@ -37,27 +37,19 @@ pub fn ask_password(owner: &str) -> Result<Option<String>, String> {
     }
 }
 
-/// rpassword switches the echo off only after its prompt, which a script answers at once. And it sends the SIGINT of Ctrl-C
-/// only to this thread, so a script would go on with its next command.
+/// rpassword switches the echo off only after its prompt, which a script answers at once. And it keeps Ctrl-C from the script
+/// that has started etcdc, which would go on with its next command.
 #[cfg(unix)]
 fn prompt(text: String) -> io::Result<String> {
-    use nix::sys::signal::{SigSet, SigmaskHow, Signal, killpg};
-    use nix::sys::termios::{LocalFlags, SetArg, tcgetattr, tcsetattr};
+    use std::io::Write;
 
-    let terminal = File::open("/dev/tty")?;
-    let shown = tcgetattr(&terminal)?;
-    let mut hidden = shown.clone();
-    hidden.local_flags.remove(LocalFlags::ECHO | LocalFlags::ICANON | LocalFlags::ISIG);
-    tcsetattr(&terminal, SetArg::TCSANOW, &hidden)?;
-    // That signal has to wait until the echo is back.
-    let mask = SigSet::from(Signal::SIGINT).thread_swap_mask(SigmaskHow::SIG_BLOCK)?;
-    let typed = rpassword::prompt_password(text);
-    tcsetattr(&terminal, SetArg::TCSANOW, &shown).ok();
-    if typed.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::Interrupted) {
-        killpg(nix::unistd::getpgrp(), Signal::SIGINT).ok();
-    }
-    mask.thread_set_mask()?;
-    typed
+    let mut terminal = &File::options().read(true).write(true).open("/dev/tty")?;
+    let typed = crate::unix::without_echo(terminal, || {
+        terminal.write_all(text.as_bytes())?;
+        first_line(terminal)
+    });
+    terminal.write_all(b"\n")?;
+    typed?.ok_or_else(|| io::Error::other("the input has ended"))
 }
 
 #[cfg(windows)]

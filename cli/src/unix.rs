@@ -1,16 +1,24 @@
 //! All unsafe code: the entry point for a C `main`, the dispositions of signals, and what passes to and from a child.
 
 use std::ffi::{CStr, OsStr, c_char, c_int};
+use std::fs::File;
 use std::mem::MaybeUninit;
-use std::os::fd::{FromRawFd, OwnedFd, RawFd};
+use std::os::fd::{AsRawFd, BorrowedFd, FromRawFd, OwnedFd, RawFd};
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::process::{Command, ExitStatus};
+use std::sync::atomic::{AtomicI32, Ordering};
 use std::{io, ptr, slice};
 
 use nix::errno::Errno;
-use nix::sys::signal::SigSet;
+use nix::sys::signal::{SaFlags, SigAction, SigHandler, SigSet, Signal, sigaction};
+use nix::sys::termios::{LocalFlags, SetArg, tcgetattr, tcsetattr};
 use nix::unistd::{Pid, getpid, getppid};
+
+use crate::signals::Signals;
+
+/// The descriptor of the terminal whose echo is off.
+static SILENT_TERMINAL: AtomicI32 = AtomicI32::new(-1);
 
 /// Runs `etcdc`, and returns its exit code.
 ///
@@ -54,7 +62,7 @@ pub fn bind_to_this_process(program: &mut Command) {
     let parent = getpid();
     let prepare = move || {
         #[cfg(target_os = "linux")]
-        nix::sys::prctl::set_pdeathsig(nix::sys::signal::Signal::SIGKILL)?;
+        nix::sys::prctl::set_pdeathsig(Signal::SIGKILL)?;
         if getppid() != parent {
             return Err(io::ErrorKind::BrokenPipe.into());
         }
@@ -79,4 +87,37 @@ pub fn is_ignored(signal: c_int) -> bool {
         libc::sigaction(signal, ptr::null(), action.as_mut_ptr());
         action.assume_init().sa_sigaction == libc::SIG_IGN
     }
+}
+
+/// Runs `read` while the terminal shows nothing that is typed. The echo also comes back if a signal ends the program.
+pub fn without_echo<T>(terminal: &File, read: impl FnOnce() -> io::Result<T>) -> io::Result<T> {
+    SILENT_TERMINAL.store(terminal.as_raw_fd(), Ordering::SeqCst);
+    let handler = SigAction::new(SigHandler::Handler(end_with_echo), SaFlags::SA_RESETHAND, SigSet::empty());
+    let mut former_actions = Vec::new();
+    for number in Signals::Ending.numbers() {
+        let signal = Signal::try_from(number)?;
+        // SAFETY: the handler makes only calls that are safe in one.
+        former_actions.push((signal, unsafe { sigaction(signal, &handler) }?));
+    }
+    let result = set_echo(false).and_then(|()| read());
+    set_echo(true).ok();
+    for (signal, action) in former_actions {
+        // SAFETY: it was the signal's action before.
+        unsafe { sigaction(signal, &action) }?;
+    }
+    result
+}
+
+extern "C" fn end_with_echo(signal: c_int) {
+    set_echo(true).ok();
+    // SAFETY: it only sends the signal, which has its default action again.
+    unsafe { libc::raise(signal) };
+}
+
+fn set_echo(on: bool) -> io::Result<()> {
+    // SAFETY: only `without_echo` and its handler come here, and that borrows the open terminal meanwhile.
+    let terminal = unsafe { BorrowedFd::borrow_raw(SILENT_TERMINAL.load(Ordering::SeqCst)) };
+    let mut modes = tcgetattr(terminal)?;
+    modes.local_flags.set(LocalFlags::ECHO, on);
+    Ok(tcsetattr(terminal, SetArg::TCSANOW, &modes)?)
 }

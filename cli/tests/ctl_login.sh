@@ -69,6 +69,9 @@ etcdc ctl --user 'root:a b' --password '' get k; expect_code 0
     # Ctrl-C reaches the script too, and the echo comes back.
     on_terminal 'trap "echo interrupted" INT; "$ETCDC" ctl --user root get k; echo "code $?"; stty -a' 'Password of root: ' $'\x03'
     expect_out_has interrupted; expect_out_has "code 130"; expect_out_has " echo "
+    # So it does after any other signal.
+    on_terminal '"$ETCDC" ctl --user root get k & while stty -a | grep -q " echo "; do :; done; kill $!; wait; stty -a'
+    expect_out_has " echo "
     # Ctrl-D gives up. The line of stdin must not become somebody's password.
     on_terminal 'echo data | { "$ETCDC" ctl --user root get k; cat; }' 'Password of root: ' $'\x04'
     expect_out_has "cannot be read from the terminal"; expect_out_has data
