@@ -51,6 +51,11 @@ impl<T: Output> Pending<T> {
         self.take()
     }
 
+    /// Whether the call has ended, so that its result is there without waiting.
+    pub fn is_ready(&self) -> bool {
+        self.running.is_inherited() || self.running.is_ready()
+    }
+
     fn take(&self) -> Result<T> {
         self.running.take(|_| {}, convert).map_err(Error)
     }
@@ -77,7 +82,7 @@ impl<T: Output> Future for Pending<T> {
     type Output = Result<T>;
 
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Result<T>> {
-        if !self.running.is_inherited() && !self.running.is_ready() {
+        if !self.is_ready() {
             self.wake_when_ready(context.waker())?;
             // The call may have ended in between, and woken the former waker.
             if !self.running.is_ready() {
