@@ -102,6 +102,18 @@ pub mod testing {
         Some(crate::Client::new(example_config(crate::Config::new())?).expect("a client"))
     }
 
+    /// Sets the two options of a watcher that only C has, for the replacements of other clients.
+    #[cfg(feature = "test-faults")]
+    pub fn with_skip_and_linger(
+        mut options: crate::keys::WatchOptions,
+        skip: u64,
+        linger: Option<std::time::Duration>,
+    ) -> crate::keys::WatchOptions {
+        options.raw.skip = skip;
+        options.raw.linger = linger;
+        options
+    }
+
     /// The path of the header that build.rs generated; a test compares it with the committed one.
     pub const GENERATED_HEADER: &str = env!("ETCD_GENERATED_HEADER");
 
