@@ -11,19 +11,29 @@ use time::format_description::well_known::Rfc3339;
 use super::response::{Expiration, Node, Response};
 use crate::common::memory;
 
-/// Uses etcd's field names, and adds `index` and `clusterID` from the headers and `moreFollow` if it is true. The
-/// result contains no NUL and has spare capacity for one. Returns None if memory runs out.
-pub fn json(response: &Response) -> Option<Vec<u8>> {
-    let mut json = Json(Vec::new());
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Fields {
+    /// Adds `index` and `clusterID` from the headers, `moreFollow` and `ttlIsGuessed` if they are true, and base64 for bytes.
+    All,
+    /// Only what etcd v2 has in the body of its response. It cannot mark a TTL as a guess, and so omits that.
+    OfEtcd,
+}
+
+/// Uses etcd's field names. The result contains no NUL and has spare capacity for one. Returns None if memory runs out.
+pub fn json(response: &Response, fields: Fields) -> Option<Vec<u8>> {
+    let mut json = Json { text: Vec::new(), fields };
     push_response(&mut json, response).ok()?;
-    memory::reserve(&mut json.0, 1, JSON).ok()?;
-    Some(json.0)
+    memory::reserve(&mut json.text, 1, JSON).ok()?;
+    Some(json.text)
 }
 
 const JSON: &str = "a response as JSON";
 
 /// An output buffer that reports a failed allocation as an error.
-struct Json(Vec<u8>);
+struct Json {
+    text: Vec<u8>,
+    fields: Fields,
+}
 
 impl Json {
     fn push_str(&mut self, text: &str) -> io::Result<()> {
@@ -33,8 +43,8 @@ impl Json {
 
 impl Write for Json {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        memory::reserve(&mut self.0, bytes.len(), JSON).map_err(|_| io::ErrorKind::OutOfMemory)?;
-        self.0.extend_from_slice(bytes);
+        memory::reserve(&mut self.text, bytes.len(), JSON).map_err(|_| io::ErrorKind::OutOfMemory)?;
+        self.text.extend_from_slice(bytes);
         Ok(bytes.len())
     }
 
@@ -51,6 +61,9 @@ fn push_response(json: &mut Json, response: &Response) -> io::Result<()> {
             write!(json, ",\"{name}\":")?;
             push_node(json, response, node)?;
         }
+    }
+    if json.fields == Fields::OfEtcd {
+        return json.push_str("}");
     }
     write!(json, ",\"index\":{},\"clusterID\":", response.index())?;
     push_text(json, response.cluster_id())?;
@@ -108,6 +121,9 @@ fn push_fields(json: &mut Json, response: &Response, node: &Node) -> io::Result<
     if node.has_value {
         push_bytes(json, "value", "valueBase64", response.text(node.value))?;
     }
+    if json.fields == Fields::OfEtcd && response.is_ttl_guessed(node) {
+        return Ok(());
+    }
     if let Some(expiration) = response.expiration(node).and_then(rfc3339) {
         push_name(json, "expiration")?;
         push_text(json, expiration.as_bytes())?;
@@ -130,7 +146,7 @@ fn push_number<N: Default + PartialEq + std::fmt::Display>(json: &mut Json, name
 }
 
 fn push_name(json: &mut Json, name: &str) -> io::Result<()> {
-    let separator = if json.0.ends_with(b"{") { "" } else { "," };
+    let separator = if json.text.ends_with(b"{") { "" } else { "," };
     write!(json, "{separator}\"{name}\":")
 }
 
@@ -138,7 +154,7 @@ fn push_name(json: &mut Json, name: &str) -> io::Result<()> {
 fn push_bytes(json: &mut Json, name: &str, base64_name: &str, bytes: &[u8]) -> io::Result<()> {
     push_name(json, name)?;
     push_text(json, bytes)?;
-    if std::str::from_utf8(bytes).is_ok() {
+    if json.fields == Fields::OfEtcd || std::str::from_utf8(bytes).is_ok() {
         return Ok(());
     }
     push_name(json, base64_name)?;
@@ -168,7 +184,7 @@ mod tests {
         builder.set_action(action);
         builder.set_node(Node { key, value, has_value: true, ..Node::default() });
         let response = builder.finish(7, b"c").expect("a response");
-        String::from_utf8(json(&response).expect("memory")).expect("UTF-8")
+        String::from_utf8(json(&response, Fields::All).expect("memory")).expect("UTF-8")
     }
 
     #[test]

@@ -10,7 +10,7 @@ use crate::client::keys::KeysResult;
 use crate::common::error::{Error as RawError, Quoted, Result as RawResult};
 use crate::common::status::Status;
 use crate::types::response::{self, Action, Expiration};
-use crate::types::response_json;
+use crate::types::response_json::{self, Fields};
 use crate::types::value::Value;
 
 /// The response to a keys call, or an event of a watcher.
@@ -66,7 +66,21 @@ impl Response {
     ///
     /// There is no memory for the text.
     pub fn to_json(&self) -> Result<String> {
-        let json = response_json::json(&self.0).and_then(|json| String::from_utf8(json).ok());
+        self.json(Fields::All)
+    }
+
+    /// The body with which etcd v2 would answer. It lacks the index and the cluster's id, which v2 sends in headers, and
+    /// any [TTL that is a guess](Node::is_ttl_guessed). Bytes that are not UTF-8 become U+FFFD.
+    ///
+    /// # Errors
+    ///
+    /// There is no memory for the text.
+    pub fn to_v2_json(&self) -> Result<String> {
+        self.json(Fields::OfEtcd)
+    }
+
+    fn json(&self, fields: Fields) -> Result<String> {
+        let json = response_json::json(&self.0, fields).and_then(|json| String::from_utf8(json).ok());
         json.ok_or_else(|| Error(RawError::new(Status::NoMemory, "there is no memory for the JSON of a response")))
     }
 }
@@ -139,7 +153,10 @@ impl<'a> Node<'a> {
     /// When it expires, by the server's clock.
     pub fn expiration(self) -> Option<SystemTime> {
         let Expiration { unix_seconds, nanoseconds } = self.response.expiration(self.node)?;
-        SystemTime::UNIX_EPOCH.checked_add(Duration::new(unix_seconds.try_into().ok()?, nanoseconds.try_into().ok()?))
+        let seconds = Duration::from_secs(unix_seconds.unsigned_abs());
+        let epoch = SystemTime::UNIX_EPOCH;
+        let whole = if unix_seconds < 0 { epoch.checked_sub(seconds) } else { epoch.checked_add(seconds) }?;
+        whole.checked_add(Duration::from_nanos(nanoseconds.try_into().ok()?))
     }
 
     /// The children that a directory has in this response.

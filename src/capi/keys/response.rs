@@ -242,7 +242,11 @@ pub unsafe extern "C" fn etcd_response_json(response: *const etcd_response, len:
     guard::infallible(ptr::null(), || {
         let body = |object: &ResponseObject| {
             // JSON contains no NUL.
-            let make = || response_json::json(&object.response).and_then(|json| CString::new(json).ok()).map(Box::new);
+            let make = || {
+                response_json::json(&object.response, response_json::Fields::All)
+                    .and_then(|json| CString::new(json).ok())
+                    .map(Box::new)
+            };
             let json = object.json.get_or_try_init(|| make().ok_or(())).ok()?;
             Some(text(json.as_bytes_with_nul(), len))
         };

@@ -230,7 +230,10 @@ fn a_tree_deeper_than_the_stack_is_read_and_written() {
     // Without optimisation 128 levels take about 300 KB, and the whole tree would take 10 MB.
     let small = std::thread::Builder::new().stack_size(512 << 10).spawn(move || {
         let response = decoded(&body).expect("decoded");
-        let json = String::from_utf8(crate::types::response_json::json(&response).expect("room")).expect("UTF-8");
+        let json = String::from_utf8(
+            crate::types::response_json::json(&response, crate::types::response_json::Fields::All).expect("room"),
+        )
+        .expect("UTF-8");
         (response.nodes().len(), json.matches("\"nodes\":[").count())
     });
     assert_eq!(small.expect("a thread").join().expect("no overflow"), (depth, depth));
