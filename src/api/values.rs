@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use crate::common::error::{Error, Result};
+use crate::common::language::tail;
 use crate::common::memory;
 
 /// The first value that a builder has refused. The call that gets the builder reports it.
@@ -14,6 +15,15 @@ impl Refusal {
         if self.0.is_none() {
             self.0 = result.err();
         }
+    }
+
+    /// Like `note`, and names the builder's method, because the error comes from a later call.
+    pub(crate) fn note_step(&mut self, method: &str, result: Result<()>) {
+        // Nesting a failed transaction again and again must not make the message grow.
+        const MAX_QUOTED: usize = 400;
+        let named =
+            |error: Error| error.with_message(format!("{method} failed: {}", tail(error.message(), MAX_QUOTED)));
+        self.note(result.map_err(named));
     }
 
     pub(crate) fn check(&self) -> Result<()> {

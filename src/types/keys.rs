@@ -85,6 +85,7 @@ pub struct DeleteOptions {
 #[derive(Debug, Clone, Copy, Default)]
 pub struct CreateInOrderOptions {
     pub ttl: Option<Ttl>,
+    pub dir: bool,
 }
 
 /// A time to live in whole seconds, at least one.
@@ -264,6 +265,8 @@ pub struct WatchOptions {
     pub recursive: bool,
     /// Whether to deliver the full state when the history is lost.
     pub resync: bool,
+    /// Whether the watch counts as accepted only once it has the first events of its history, if there are any.
+    pub awaits_history: bool,
     /// Whether to receive many events per response. Go receives one.
     pub stream: bool,
     /// How long a member may be silent before a liveness check. None disables the check, as in Go.
@@ -280,6 +283,7 @@ impl Default for WatchOptions {
             skip: 0,
             recursive: false,
             resync: false,
+            awaits_history: false,
             stream: true,
             idle_timeout,
             linger: None,

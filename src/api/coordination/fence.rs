@@ -20,14 +20,18 @@ impl PutOptions {
     /// Lets the put happen only if `lock` is still held in the store. Otherwise the call fails with
     /// [`ErrorKind::LeaseLost`](crate::ErrorKind::LeaseLost). In a transaction, use [`Txn::lock`].
     pub fn lock(self, lock: &Lock) -> Self {
-        self.change(|options| lock.client().call(|_| lock.put_fence(&mut options.raw.fence)))
+        self.change("«etcd_kv_put_options_set_lock»", |options| {
+            lock.client().call(|_| lock.put_fence(&mut options.raw.fence))
+        })
     }
 }
 
 impl DeleteOptions {
     /// Lets the delete happen only if `lock` is still held in the store: see [`PutOptions::lock`].
     pub fn lock(self, lock: &Lock) -> Self {
-        self.change(|options| lock.client().call(|_| lock.put_fence(&mut options.raw.fence)))
+        self.change("«etcd_kv_delete_options_set_lock»", |options| {
+            lock.client().call(|_| lock.put_fence(&mut options.raw.fence))
+        })
     }
 }
 
@@ -35,6 +39,6 @@ impl Txn {
     /// Lets neither branch run unless `lock` is still held in the store: see [`PutOptions::lock`]. Such a transaction
     /// cannot be nested.
     pub fn lock(self, lock: &Lock) -> Self {
-        self.change(|txn| lock.client().call(|_| lock.put_fence(&mut txn.raw.fence)))
+        self.change("«etcd_kv_txn_set_lock»", |txn| lock.client().call(|_| lock.put_fence(&mut txn.raw.fence)))
     }
 }

@@ -84,7 +84,7 @@ impl Keys<'_> {
         self.create_in_order_with(dir, value, &CreateInOrderOptions::new())
     }
 
-    /// Like [`create_in_order`](Keys::create_in_order), with a TTL.
+    /// Like [`create_in_order`](Keys::create_in_order), with a TTL or for a directory.
     pub fn create_in_order_with(
         self,
         dir: &str,

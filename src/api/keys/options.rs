@@ -62,7 +62,7 @@ impl SetOptions {
 
     /// Sets the key only if it has this value, which must not be empty.
     pub fn prev_value(self, value: impl AsRef<[u8]>) -> Self {
-        self.change(|options| options.set_prev_value(value.as_ref()))
+        self.change("prev_value()", |options| options.set_prev_value(value.as_ref()))
     }
 
     /// Sets the key only if it was last modified at this index. 0 means no comparison.
@@ -103,7 +103,7 @@ impl SetOptions {
 
     /// Makes the key expire after `ttl`, rounded up to seconds.
     pub fn ttl(self, ttl: Duration) -> Self {
-        self.change(|options| options.set_ttl_ms(to_ms(ttl)))
+        self.change("ttl()", |options| options.set_ttl_ms(to_ms(ttl)))
     }
 
     pub(crate) fn set_ttl_ms(&mut self, ms: i64) -> Result<()> {
@@ -121,9 +121,9 @@ impl SetOptions {
         Ok(&self.raw)
     }
 
-    fn change(mut self, change: impl FnOnce(&mut Self) -> Result<()>) -> Self {
+    fn change(mut self, method: &str, change: impl FnOnce(&mut Self) -> Result<()>) -> Self {
         let result = change(&mut self);
-        self.refusal.note(result);
+        self.refusal.note_step(method, result);
         self
     }
 }
@@ -151,7 +151,7 @@ impl DeleteOptions {
 
     /// Deletes the key only if it has this value, which must not be empty.
     pub fn prev_value(self, value: impl AsRef<[u8]>) -> Self {
-        self.change(|options| options.set_prev_value(value.as_ref()))
+        self.change("prev_value()", |options| options.set_prev_value(value.as_ref()))
     }
 
     /// Deletes the key only if it was last modified at this index. 0 means no comparison.
@@ -182,9 +182,9 @@ impl DeleteOptions {
         Ok(&self.raw)
     }
 
-    fn change(mut self, change: impl FnOnce(&mut Self) -> Result<()>) -> Self {
+    fn change(mut self, method: &str, change: impl FnOnce(&mut Self) -> Result<()>) -> Self {
         let result = change(&mut self);
-        self.refusal.note(result);
+        self.refusal.note_step(method, result);
         self
     }
 }
@@ -210,9 +210,15 @@ impl CreateInOrderOptions {
         Self::default()
     }
 
+    /// Creates a directory, and ignores the value.
+    pub fn dir(mut self, on: bool) -> Self {
+        self.raw.dir = on;
+        self
+    }
+
     /// Makes the key expire after `ttl`, rounded up to seconds.
     pub fn ttl(self, ttl: Duration) -> Self {
-        self.change(|options| options.set_ttl_ms(to_ms(ttl)))
+        self.change("ttl()", |options| options.set_ttl_ms(to_ms(ttl)))
     }
 
     pub(crate) fn set_ttl_ms(&mut self, ms: i64) -> Result<()> {
@@ -225,9 +231,9 @@ impl CreateInOrderOptions {
         Ok(&self.raw)
     }
 
-    fn change(mut self, change: impl FnOnce(&mut Self) -> Result<()>) -> Self {
+    fn change(mut self, method: &str, change: impl FnOnce(&mut Self) -> Result<()>) -> Self {
         let result = change(&mut self);
-        self.refusal.note(result);
+        self.refusal.note_step(method, result);
         self
     }
 }

@@ -35,22 +35,24 @@ impl GetOptions {
 
     /// Reads the keys from the key up to but excluding `end`. It excludes `prefix` and `from_key`.
     pub fn range_end(self, end: impl AsRef<[u8]>) -> Self {
-        self.change(|options| options.set_range_end(RangeEnd::Key(end.as_ref())))
+        self.change("«etcd_kv_get_options_set_range_end»", |options| {
+            options.set_range_end(RangeEnd::Key(end.as_ref()))
+        })
     }
 
     /// Reads only the keys of the range that are greater than `key`, such as the last one of a response.
     pub fn after_key(self, key: impl AsRef<[u8]>) -> Self {
-        self.change(|options| options.set_after_key(key.as_ref()))
+        self.change("«etcd_kv_get_options_set_after_key»", |options| options.set_after_key(key.as_ref()))
     }
 
     /// Returns at most `limit` keys. 0, the default, means no limit.
     pub fn limit(self, limit: usize) -> Self {
-        self.change(|options| options.set_limit(to_i64(limit)))
+        self.change("«etcd_kv_get_options_set_limit»", |options| options.set_limit(to_i64(limit)))
     }
 
     /// Reads the store as it was at `revision`. 0, the default, means the newest revision.
     pub fn revision(self, revision: i64) -> Self {
-        self.change(|options| options.set_revision(revision))
+        self.change("«etcd_kv_get_options_set_revision»", |options| options.set_revision(revision))
     }
 
     /// Sorts the keys by `field` before the limit applies. For any order but that of keys, etcd reads the whole range.
@@ -85,12 +87,12 @@ impl GetOptions {
 
     /// Returns only keys whose mod revision is from `min` to `max`, both included. 0 leaves a side open.
     pub fn mod_revisions(self, min: i64, max: i64) -> Self {
-        self.change(|options| options.set_mod_revisions(min, max))
+        self.change("«etcd_kv_get_options_set_mod_revisions»", |options| options.set_mod_revisions(min, max))
     }
 
     /// Returns only keys whose create revision is from `min` to `max`, both included. 0 leaves a side open.
     pub fn create_revisions(self, min: i64, max: i64) -> Self {
-        self.change(|options| options.set_create_revisions(min, max))
+        self.change("«etcd_kv_get_options_set_create_revisions»", |options| options.set_create_revisions(min, max))
     }
 }
 
@@ -137,9 +139,9 @@ impl GetOptions {
         Ok(&self.raw)
     }
 
-    pub(crate) fn change(mut self, change: impl FnOnce(&mut Self) -> Result<()>) -> Self {
+    pub(crate) fn change(mut self, method: &str, change: impl FnOnce(&mut Self) -> Result<()>) -> Self {
         let result = change(&mut self);
-        self.refusal.note(result);
+        self.refusal.note_step(method, result);
         self
     }
 }

@@ -45,7 +45,9 @@ impl Txn {
     /// Adds a comparison. All of them come before the first operation.
     pub fn when(self, compare: Compare) -> Txn {
         let end = compare.end.as_deref().map_or(RangeEnd::Prefix, RangeEnd::Key);
-        self.change(|txn| txn.add_comparison(&compare.key, end, compare.relation, compare.operand, &compare.value))
+        self.change("«etcd_kv_txn_if»", |txn| {
+            txn.add_comparison(&compare.key, end, compare.relation, compare.operand, &compare.value)
+        })
     }
 
     /// Adds a get to the current branch. It sees the writes that precede it.
@@ -55,7 +57,7 @@ impl Txn {
 
     /// Adds a get with options.
     pub fn get_with(self, key: impl AsRef<[u8]>, options: &GetOptions) -> Txn {
-        self.change(|txn| txn.add_get(key.as_ref(), options))
+        self.change("«etcd_kv_txn_get»", |txn| txn.add_get(key.as_ref(), options))
     }
 
     /// Adds a put to the current branch.
@@ -65,7 +67,7 @@ impl Txn {
 
     /// Adds a put with options, other than `prev_revision` and `lock`.
     pub fn put_with(self, key: impl AsRef<[u8]>, value: impl AsRef<[u8]>, options: &PutOptions) -> Txn {
-        self.change(|txn| txn.add_put(key.as_ref(), value.as_ref(), options))
+        self.change("«etcd_kv_txn_put»", |txn| txn.add_put(key.as_ref(), value.as_ref(), options))
     }
 
     /// Adds a delete to the current branch.
@@ -75,18 +77,18 @@ impl Txn {
 
     /// Adds a delete with options, other than `prev_revision` and `lock`.
     pub fn delete_with(self, key: impl AsRef<[u8]>, options: &DeleteOptions) -> Txn {
-        self.change(|txn| txn.add_delete(key.as_ref(), options))
+        self.change("«etcd_kv_txn_delete»", |txn| txn.add_delete(key.as_ref(), options))
     }
 
     /// Adds a copy of `nested` to the current branch. Its comparisons see the store as it was before the outermost
     /// transaction.
     pub fn nested(self, nested: &Txn) -> Txn {
-        self.change(|txn| txn.add_nested(nested))
+        self.change("«etcd_kv_txn_txn»", |txn| txn.add_nested(nested))
     }
 
     /// Starts the second branch: the operations that follow run if a comparison does not hold.
     pub fn otherwise(self) -> Txn {
-        self.change(Txn::start_else)
+        self.change("«etcd_kv_txn_else»", Txn::start_else)
     }
 }
 
@@ -131,9 +133,9 @@ impl Txn {
         Ok(&self.raw)
     }
 
-    pub(crate) fn change(mut self, change: impl FnOnce(&mut Txn) -> Result<()>) -> Txn {
+    pub(crate) fn change(mut self, method: &str, change: impl FnOnce(&mut Txn) -> Result<()>) -> Txn {
         let result = change(&mut self);
-        self.refusal.note(result);
+        self.refusal.note_step(method, result);
         self
     }
 }

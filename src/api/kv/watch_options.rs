@@ -35,19 +35,25 @@ impl WatchOptions {
 
     /// Watches the keys from the key up to but excluding `end`. It excludes `prefix` and `from_key`.
     pub fn range_end(self, end: impl AsRef<[u8]>) -> Self {
-        self.change(|options| options.raw.range.set_end(RangeEnd::Key(end.as_ref())))
+        self.change("«etcd_kv_watcher_options_set_range_end»", |options| {
+            options.raw.range.set_end(RangeEnd::Key(end.as_ref()))
+        })
     }
 
     /// Starts with the first change after `revision`, such as that of a response, a batch or an earlier watcher. A revision
     /// that the cluster has not reached counts as lost history.
     pub fn after_revision(self, revision: i64) -> Self {
-        self.change(|options| options.raw.settings.set_after_revision(revision))
+        self.change("«etcd_kv_watcher_options_set_after_revision»", |options| {
+            options.raw.settings.set_after_revision(revision)
+        })
     }
 
     /// Starts with the changes of `revision` itself, and waits for it if need be, as etcdctl's `--rev` does. It excludes
     /// `after_revision`.
     pub fn start_revision(self, revision: i64) -> Self {
-        self.change(|options| options.raw.settings.set_start_revision(revision))
+        self.change("«etcd_kv_watcher_options_set_start_revision»", |options| {
+            options.raw.settings.set_start_revision(revision)
+        })
     }
 
     /// Gives the whole state as the first batch, and again in place of an error if the history is lost. With a revision to
@@ -87,9 +93,9 @@ impl WatchOptions {
         Ok(&self.raw)
     }
 
-    fn change(mut self, change: impl FnOnce(&mut Self) -> Result<()>) -> Self {
+    fn change(mut self, method: &str, change: impl FnOnce(&mut Self) -> Result<()>) -> Self {
         let result = change(&mut self);
-        self.refusal.note(result);
+        self.refusal.note_step(method, result);
         self
     }
 }

@@ -26,13 +26,13 @@ impl PutOptions {
 
     /// Attaches the key to the lease with this id. etcd deletes the key when the lease ends.
     pub fn lease(self, lease: i64) -> Self {
-        self.change(|options| options.set_lease(lease))
+        self.change("«etcd_kv_put_options_set_lease»", |options| options.set_lease(lease))
     }
 
     /// Makes the key expire after `ttl`, rounded up to seconds and to etcd's minimum. Each put takes a new lease for
     /// this key alone, so it excludes `lease` and `ignore_lease`.
     pub fn ttl(self, ttl: Duration) -> Self {
-        self.change(|options| options.set_ttl_ms(to_ms(ttl)))
+        self.change("«etcd_kv_put_options_set_ttl_ms»", |options| options.set_ttl_ms(to_ms(ttl)))
     }
 
     /// Returns the key-value that the put replaces.
@@ -56,7 +56,7 @@ impl PutOptions {
     /// Lets the put happen only if the key's mod revision is `revision`; 0 means that the key must not exist. Otherwise
     /// the call fails with [`ErrorKind::Condition`](crate::ErrorKind::Condition). A transaction refuses this option.
     pub fn prev_revision(self, revision: i64) -> Self {
-        self.change(|options| options.set_prev_revision(revision))
+        self.change("«etcd_kv_put_options_set_prev_revision»", |options| options.set_prev_revision(revision))
     }
 }
 
@@ -84,9 +84,9 @@ impl PutOptions {
         Ok(&self.raw)
     }
 
-    pub(crate) fn change(mut self, change: impl FnOnce(&mut Self) -> Result<()>) -> Self {
+    pub(crate) fn change(mut self, method: &str, change: impl FnOnce(&mut Self) -> Result<()>) -> Self {
         let result = change(&mut self);
-        self.refusal.note(result);
+        self.refusal.note_step(method, result);
         self
     }
 }
@@ -119,7 +119,9 @@ impl DeleteOptions {
 
     /// Deletes the keys from the key up to but excluding `end`. It excludes `prefix` and `from_key`.
     pub fn range_end(self, end: impl AsRef<[u8]>) -> Self {
-        self.change(|options| options.set_range_end(RangeEnd::Key(end.as_ref())))
+        self.change("«etcd_kv_delete_options_set_range_end»", |options| {
+            options.set_range_end(RangeEnd::Key(end.as_ref()))
+        })
     }
 
     /// Returns the deleted key-values.
@@ -131,7 +133,7 @@ impl DeleteOptions {
     /// Lets the delete happen only if the key's mod revision is `revision`; 0 means that the key must not exist. Otherwise
     /// the call fails with [`ErrorKind::Condition`](crate::ErrorKind::Condition). A transaction refuses this option.
     pub fn prev_revision(self, revision: i64) -> Self {
-        self.change(|options| options.set_prev_revision(revision))
+        self.change("«etcd_kv_delete_options_set_prev_revision»", |options| options.set_prev_revision(revision))
     }
 }
 
@@ -155,9 +157,9 @@ impl DeleteOptions {
         Ok(&self.raw)
     }
 
-    pub(crate) fn change(mut self, change: impl FnOnce(&mut Self) -> Result<()>) -> Self {
+    pub(crate) fn change(mut self, method: &str, change: impl FnOnce(&mut Self) -> Result<()>) -> Self {
         let result = change(&mut self);
-        self.refusal.note(result);
+        self.refusal.note_step(method, result);
         self
     }
 }

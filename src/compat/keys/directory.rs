@@ -13,6 +13,7 @@ use super::known_leases::Known;
 use super::lease;
 use super::lifetimes::Lifetimes;
 use super::reach::{as_marker, marker};
+use super::tree_key::TreeKey;
 use super::tree_move;
 use crate::compat::txn::{exists, put};
 use crate::types::keys::{SetOptions, Ttl};
@@ -44,7 +45,7 @@ impl DirectoryUpdate<'_> {
             (Some(_), Some(outer)) => Err(refusals::inside_another(self.call, outer)),
             (Some(ttl), None) => {
                 self.call.require_current_server().await?;
-                let lease = lease::grant(self.call.attempt, ttl, reason(self.call)?).await?;
+                let lease = lease::grant(self.call.attempt, ttl, reason(self.call, self.call.tree_key)?).await?;
                 tree_move::run(self.call, Some(lease)).await
             }
         }
@@ -86,7 +87,7 @@ impl DirectoryUpdate<'_> {
         let left: LeaseTimeToLiveResponse = lease::time_to_live(call.attempt, self.first.lease).await?;
         let before = call.state.known_leases.interpret(self.first.lease, &left, asked_at);
         if left.granted_ttl != lease::seconds(ttl) {
-            let lease = lease::grant(call.attempt, ttl, reason(call)?).await?;
+            let lease = lease::grant(call.attempt, ttl, reason(call, call.tree_key)?).await?;
             // etcd raises a TTL to its minimum, so it can still be the same.
             if lease.time_left.seconds() != left.granted_ttl {
                 return tree_move::run(call, Some(lease)).await;
@@ -127,7 +128,7 @@ impl DirectoryUpdate<'_> {
     }
 }
 
-/// For the lease of the call's key as a directory.
-pub fn reason(call: KeysCall<'_>) -> Result<Reason> {
-    Reason::for_directory(&call.tree_key.directory()).ok_or_else(|| refusals::too_deep(call))
+/// For the lease of a directory that the call writes.
+pub fn reason(call: KeysCall<'_>, directory: &TreeKey) -> Result<Reason> {
+    Reason::for_directory(&directory.directory()).ok_or_else(|| refusals::too_deep(call))
 }

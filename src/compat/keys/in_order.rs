@@ -16,6 +16,7 @@ use bytes::Bytes;
 use http::StatusCode;
 
 use super::call::{Change, KeysCall, Written};
+use super::directory;
 use super::format::{self, Reason};
 use super::held_lease::HeldLease;
 use super::inheritance::Inheritance;
@@ -77,13 +78,21 @@ impl Snapshot {
 
 pub async fn create(call: KeysCall<'_>, value: &Bytes, options: &CreateInOrderOptions) -> Result<Value> {
     call.refuse_too_deep_to_create(call.tree_key.depth() + 1).await?;
+    let reason = if options.dir && options.ttl.is_some() {
+        // Only the depth of the name counts.
+        directory::reason(call, &call.tree_key.child("0"))?
+    } else {
+        Reason::Value
+    };
+    let value = if options.dir { None } else { Some(value) };
     let held = HeldLease::default();
-    call.write(options.ttl, Reason::Value, &held, |call| Append::new(call, value).run(&held)).await
+    call.write(options.ttl, reason, &held, |call| Append::new(call, value).run(&held)).await
 }
 
 struct Append<'a> {
     call: KeysCall<'a>,
-    value: &'a Bytes,
+    /// None if the entry is a directory.
+    value: Option<&'a Bytes>,
     /// Its source is the queue's marker.
     inheritance: Inheritance,
 }
@@ -102,7 +111,7 @@ enum Try {
 }
 
 impl<'a> Append<'a> {
-    fn new(call: KeysCall<'a>, value: &'a Bytes) -> Append<'a> {
+    fn new(call: KeysCall<'a>, value: Option<&'a Bytes>) -> Append<'a> {
         Append { call, value, inheritance: Inheritance::new(call.tree_key.directory()) }
     }
 
@@ -115,7 +124,8 @@ impl<'a> Append<'a> {
             Some((last, taken_at)) if clock::since(taken_at) < MAX_SNAPSHOT_AGE => last,
             _ => self.fetch_snapshot().await?,
         };
-        let mut forecast = Forecast::new(self.value.len() + KEYS_PER_OFFER * self.child(0).file().len());
+        let mut forecast =
+            Forecast::new(self.value.map_or(0, Bytes::len) + KEYS_PER_OFFER * self.child(0).file().len());
         loop {
             let likely = forecast.likely_revisions(snapshot.revision);
             let sent_at = clock::now();
@@ -298,9 +308,12 @@ impl<'a> Append<'a> {
     }
 
     fn entry(&self, after: i64, inherited_lease: i64) -> PutRequest {
-        let key = self.child(after).file();
+        let child = self.child(after);
         let lease = if self.call.lease != 0 { self.call.lease } else { inherited_lease };
-        PutRequest { key, value: self.value.clone(), lease, ..Default::default() }
+        match self.value {
+            Some(value) => PutRequest { key: child.file(), value: value.clone(), lease, ..Default::default() },
+            None => marker(&child, lease),
+        }
     }
 
     fn child(&self, after: i64) -> TreeKey {

@@ -39,7 +39,7 @@ pub async fn set(call: KeysCall<'_>, value: Bytes, options: &SetOptions, guard: 
     }
     let reason = if set.makes_a_directory() && options.ttl.is_some() {
         call.require_current_server().await?;
-        directory::reason(call)?
+        directory::reason(call, call.tree_key)?
     } else if set.is_refresh() {
         Reason::Refresh
     } else {

@@ -84,7 +84,8 @@ fn create_in_order(
     effect: Effect,
 ) -> Result<Request> {
     let value = percent::utf8("value", value)?;
-    let body = percent::form(&[("ttl", ttl(options.ttl).as_deref()), ("value", Some(value))])?;
+    let body =
+        percent::form(&[("dir", flag(options.dir)), ("ttl", ttl(options.ttl).as_deref()), ("value", Some(value))])?;
     let path = key_path::encoded("dir", prefix, dir)?;
     check_depth("dir", prefix, &path)?;
     Ok(Request { method: Method::POST, content_type: Some(FORM), body: body.into(), effect, ..Request::get(path) })
@@ -289,7 +290,7 @@ mod tests {
 
     #[test]
     fn an_in_order_create_posts_a_form() {
-        let options = CreateInOrderOptions { ttl: Ttl::from_ms(5000).ok() };
+        let options = CreateInOrderOptions { ttl: Ttl::from_ms(5000).ok(), dir: false };
         let operation = Operation::CreateInOrder { dir: "/queue/", value: b"x", options: &options };
         assert_eq!(wire(operation), ("POST /v2/keys/queue/".into(), "ttl=5&value=x".into()));
     }
