@@ -181,6 +181,16 @@ impl Config {
         self.raw.endpoints.len()
     }
 
+    /// Whether it has a user or a token, from a setting, a variable, an endpoint's URL or the header `authorization`.
+    pub fn has_login(&self) -> bool {
+        self.raw.has_login() || self.raw.given.fallback_token.is_some()
+    }
+
+    /// Whether it has a client certificate, whose user etcd takes for a request without a login.
+    pub fn has_client_cert(&self) -> bool {
+        self.raw.tls.has_identity() || self.raw.given.cert_pem.is_some()
+    }
+
     pub(super) fn into_raw(self) -> Result<RawConfig> {
         self.refusal.check()?;
         Ok(self.raw)

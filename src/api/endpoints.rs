@@ -9,6 +9,7 @@ use crate::client::discovery;
 use crate::client::dispatcher::Dispatcher;
 use crate::common::error::Result as RawResult;
 use crate::ffi::panics;
+use crate::net::cluster_id::ClusterId;
 use crate::net::dns::name_servers::NameServers;
 use crate::rt::context::Context as RawContext;
 
@@ -69,6 +70,11 @@ impl Client {
     /// The protocol of the keys API. It is [`Protocol::Auto`] until a call has detected it, and then never changes.
     pub fn protocol(&self) -> Protocol {
         self.core().protocol()
+    }
+
+    /// The id of the cluster that answers this client's calls, also with refusals. `None` until a call has learned it.
+    pub fn cluster_id(&self) -> Option<u64> {
+        self.core().cluster.membership.id().map(ClusterId::number)
     }
 
     /// Replaces the endpoints with the URLs that the members advertise. The configured ones stay as a last resort.

@@ -11,6 +11,7 @@ use crate::types::maintenance::Release;
 use crate::types::role::{Permission, RangePermission, RolePrefixes};
 use crate::v2::auth;
 use crate::v2::call::run_and_decode;
+use crate::v3::logins::NewLogin;
 
 /// Arguments are validated by v2's rules, whichever protocol is used.
 impl Dispatcher {
@@ -137,6 +138,10 @@ impl Dispatcher {
 
 /// The calls that only v3 has.
 impl Dispatcher {
+    pub async fn auth_login(self) -> Result<bool> {
+        self.into_v3().run(&NewLogin).await?.try_into()
+    }
+
     pub async fn auth_revision(self) -> Result<u64> {
         compat::auth::revision(self.into_native()).await
     }

@@ -8,7 +8,8 @@ use super::call::Call;
 use super::dispatcher::Dispatcher;
 use crate::cluster::call::Answered;
 use crate::cluster::config::Protocol;
-use crate::common::error::{Effect, Result};
+use crate::common::error::{Effect, Error, Result};
+use crate::common::status::Status;
 use crate::rt::future::BoxFuture;
 use crate::types::key_path;
 use crate::types::keys::{KeysSettings, Operation, OwnedOperation};
@@ -77,6 +78,17 @@ fn answered_by(operation: &Operation<'_>, settings: &KeysSettings) -> AnsweredBy
 }
 
 impl Dispatcher {
+    pub async fn watch_index(self, key: String, is_recursive: bool) -> Result<u64> {
+        let dispatcher = self.with_protocol().await?;
+        if dispatcher.protocol() == Protocol::V2 {
+            return Err(Error::new(
+                Status::Unsupported,
+                "over v2 only a get tells the index; take it from its response",
+            ));
+        }
+        compat::watch::index::read(&dispatcher.into_v3(), &key, is_recursive).await
+    }
+
     /// Runs a keys call over the client's protocol.
     #[inline(never)]
     pub fn keys(self, operation: OwnedOperation) -> BoxFuture<'static, Result<Value>> {

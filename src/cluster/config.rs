@@ -235,11 +235,10 @@ impl Config {
         let username = self.given.username.as_deref().unwrap_or_default();
         require_name(username, self.given.password.as_deref().unwrap_or_default())?;
         self.credentials = self.given.credentials().or(self.credentials.take());
-        let has_credentials =
-            self.credentials.is_some() || self.endpoints.iter().any(|url| url.own_credentials().is_some());
-        self.headers.refuse_second_login(has_credentials)?;
-        let has_login = has_credentials || self.headers.has_authorization();
-        if !has_login && let Some(fallback) = self.given.fallback_token.take() {
+        self.headers.refuse_second_login(self.has_credentials())?;
+        if !self.has_login()
+            && let Some(fallback) = self.given.fallback_token.take()
+        {
             self.credentials = token(&fallback)
                 .map(|token| token.map(Credentials::unless_needless))
                 .map_err(|error| error.renamed("ETCDCTL_AUTH_JWT_TOKEN"))?;
@@ -254,6 +253,15 @@ impl Config {
         self.endpoints =
             endpoints.into_iter().map(|endpoint| self.resolve_url("url", endpoint)).collect::<Result<_>>()?;
         Ok(())
+    }
+
+    pub fn has_login(&self) -> bool {
+        self.has_credentials() || self.headers.has_authorization()
+    }
+
+    fn has_credentials(&self) -> bool {
+        let is_in_url = self.endpoints.iter().any(|url| url.own_credentials().is_some());
+        self.credentials.is_some() || self.given.credentials().is_some() || is_in_url
     }
 
     /// A certificate in memory waits until here, because its key and the key's password may be set after it.

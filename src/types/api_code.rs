@@ -6,6 +6,7 @@ use crate::common::error::{Error, ServerError, one_line};
 use crate::common::status::Status;
 
 pub const UNAUTHORIZED: i32 = 110;
+pub const INVALID_FORM: i32 = 210;
 pub const RAFT_INTERNAL: i32 = 300;
 pub const LEADER_ELECT: i32 = 301;
 

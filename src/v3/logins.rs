@@ -17,6 +17,7 @@ use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result, grpc_target
 use super::login::Login;
 use super::login_exchange::{Exchange, HEARTBEAT};
 use super::probes::probe_read;
+use super::procedure::{Procedure, ProcedureFuture};
 use super::wire::messages::RangeResponse;
 use super::wire::method;
 use crate::cluster::attempt::Failed;
@@ -31,6 +32,7 @@ use crate::net::exchange::{timeout, within};
 use crate::net::grpc::status::{Code, Refusal};
 use crate::rt::clock;
 use crate::rt::future::first;
+use crate::types::value::Value;
 
 /// A call without a deadline gives up with the first exchange that becomes overdue after this time.
 const MAX_WAIT: Duration = Duration::from_secs(20);
@@ -51,6 +53,22 @@ impl Api {
     /// Whether requests would run as the certificate's user once auth is enabled. No refusal need then ask for a login.
     pub(super) fn is_left_to_certificate(&self, login: &Login, endpoint: &Endpoint) -> bool {
         login.token().is_none() && self.cluster().connector.offers_certificate(endpoint.origin())
+    }
+}
+
+/// Logs in even if the client has a token, and gives whether etcd has checked a password.
+pub struct NewLogin;
+
+impl Procedure for NewLogin {
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
+        Box::pin(async move {
+            let Some(user) = attempt.credentials.filter(|user| user.token().is_none()) else {
+                return Ok(Value::Flag(false));
+            };
+            let last = attempt.api.state.logins.last(user);
+            let login = attempt.login(last.as_ref()).await?;
+            Ok(Value::Flag(login.is_some_and(|login| login.token().is_some())))
+        })
     }
 }
 

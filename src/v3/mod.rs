@@ -33,7 +33,7 @@ pub mod lock_queue;
 pub mod lock_turns;
 mod login;
 mod login_exchange;
-mod logins;
+pub mod logins;
 pub mod maintenance;
 mod past_reads;
 pub mod probes;

@@ -43,6 +43,12 @@ impl Auth<'_> {
         Call::new(self.client, c"auth_status", |_| Ok(RawCall::read(Dispatcher::auth_status)))
     }
 
+    /// Logs in over v3 now, which any call would do by itself. Returns whether etcd has checked the client's password: it
+    /// has not if authentication is off, or if the client has none. A wrong one is [`AUTH_FAILED`](crate::ApiCode::AUTH_FAILED).
+    pub fn login(self) -> Call<bool> {
+        Call::new(self.client, c"auth_login", |_| Ok(RawCall::read(Dispatcher::auth_login)))
+    }
+
     /// Reads the revision of the users and roles of v3, which rises with each change to them. This needs etcd 3.5.
     pub fn revision(self) -> Call<u64> {
         Call::new(self.client, c"auth_revision", |_| Ok(RawCall::read(Dispatcher::auth_revision)))

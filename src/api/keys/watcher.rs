@@ -9,9 +9,10 @@ use std::time::Duration;
 use futures_core::Stream;
 
 use super::{Keys, Response};
-use crate::api::values::to_limit;
+use crate::api::values::{owned, to_limit};
 use crate::api::watch::{Reader, Watch};
 use crate::api::{Call, Error, Result};
+use crate::client::call::Call as RawCall;
 use crate::client::watcher::keys::{KeysSource, KeysWatcher};
 use crate::cluster::config::timeout_from_ms;
 use crate::common::error::{Error as RawError, Result as RawResult};
@@ -37,6 +38,15 @@ impl Keys<'_> {
     /// As for [`watch`](Keys::watch).
     pub fn watch_with(self, key: &str, options: &WatchOptions) -> Result<Watcher> {
         self.client.call(|_| self.new_watch(key, options)).map(|watch| Watcher(Reader::new(watch))).map_err(Error)
+    }
+
+    /// Reads the store's index, after which a watch misses nothing, and checks that the user may watch the key in this way.
+    /// Unlike a get, it lists no directory. Over v2 it fails with [`ErrorKind::Unsupported`](crate::ErrorKind::Unsupported).
+    pub fn watch_index(self, key: &str, recursive: bool) -> Call<u64> {
+        Call::new(self.client, c"keys_watch_index", |_| {
+            let key = owned(key)?;
+            Ok(RawCall::read(move |dispatcher| dispatcher.watch_index(key, recursive)))
+        })
     }
 
     /// It runs inside `Client::call`.
@@ -74,6 +84,14 @@ impl WatchOptions {
     /// next events.
     pub fn resync(mut self, on: bool) -> Self {
         self.raw.resync = on;
+        self
+    }
+
+    /// Makes [`Watcher::ready`] tell about the history after the [index](WatchOptions::after_index). It then fails if that
+    /// has been compacted. Otherwise it waits for the first event, if a key has changed since, so that `next` has that at
+    /// once. Only keys that have come and gone may be later. etcd reads the watched keys for this. It needs v3.
+    pub fn await_history(mut self, on: bool) -> Self {
+        self.raw.awaits_history = on;
         self
     }
 

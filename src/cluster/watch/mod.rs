@@ -37,7 +37,10 @@ const MAX_WEIGHT: usize = 8 << 20;
 /// In this order, a pause cannot come between the watch's step past the event and its arrival in the inbox.
 pub async fn deliver(events: &Events, event: Response) {
     let weight = event.weight();
-    events.fill(|contents| contents.add(event, weight));
+    events.fill(|contents| {
+        contents.add(event, weight);
+        contents.on_created();
+    });
     events.until_room(has_room).await;
 }
 

@@ -108,8 +108,10 @@ pub fn with_limit_advice(refusal: Refusal, endpoint: &Endpoint, tree_key: &TreeK
     } else {
         return refusal::refused(refusal, endpoint, Status::Api);
     };
+    let is_too_large = RefusalCode::RequestTooLarge.is(&refusal);
     let error = refusal::refused(refusal, endpoint, Status::Api);
-    error.with_message(format!("{}; {advice}", error.message()))
+    let error = error.with_message(format!("{}; {advice}", error.message()));
+    if is_too_large { error.with_api_code(api_code::INVALID_FORM) } else { error }
 }
 
 /// Adds v3's more specific reason, and the least that the role needs: a call looks at its key as a file and as a directory.

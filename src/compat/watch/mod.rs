@@ -3,11 +3,13 @@
 //!
 //! Main types: `CompatWatch` (the task) and `Change` (one change of a file or directory).
 //!
-//! Start reading at `CompatWatch::run`. `changes.rs` decides which v3 events become v2 events.
+//! Start reading at `CompatWatch::run`. `changes.rs` decides which v3 events become v2 events, and `index.rs` reads the
+//! index from which a watch can begin.
 
 mod changes;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
+pub mod index;
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -125,7 +127,10 @@ impl CompatWatch {
                     Ok(())
                 }
                 Ok(Update::Created(_)) => {
-                    self.events.fill(Contents::on_created);
+                    let is_awaited = self.options.awaits_history && !self.events.lock().is_created;
+                    if !(is_awaited && Box::pin(self.watch.is_history_due()).await) {
+                        self.events.fill(Contents::on_created);
+                    }
                     Ok(())
                 }
                 Ok(_) => Ok(()),
@@ -163,6 +168,10 @@ impl CompatWatch {
         let nodes = Nodes { root: &cluster.config.keys.root, lifetimes: &lifetimes };
         for changes in changes.chunk_by(|left, right| left.revision() == right.revision()) {
             self.deliver(changes, &nodes).await.map_err(|error| self.at_member(error))?;
+        }
+        if self.options.awaits_history {
+            // v2 may have no event for what has changed.
+            self.events.fill(Contents::on_created);
         }
         self.pauses.reset();
         Ok(())

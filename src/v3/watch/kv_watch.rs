@@ -227,6 +227,12 @@ impl KvWatch {
         self.settings.after_revision
     }
 
+    /// For a watch that has just been created: whether etcd is certain to send it past events, or to say that they are gone.
+    pub async fn is_history_due(&self) -> bool {
+        let now = self.details.created.as_ref().map_or(0, |(_, creation)| creation.revision);
+        self.position() < now && matches!(self.history.is_due(self.position(), now).await, Ok(true))
+    }
+
     /// The cluster whose history it follows, or 0.
     pub fn cluster_id(&self) -> u64 {
         self.continuity.cluster_id

@@ -148,6 +148,21 @@ impl History {
         }))
     }
 
+    /// Returns true only if a watched key has changed after revision `after` and up to `through`, or if that history has
+    /// been compacted. It finds any change of the first revision, but later not a key that has come and gone.
+    pub async fn is_due(&self, after: i64, through: i64) -> Result<bool> {
+        let is_without_puts = |found: &KvResponse| found.root.entries.is_empty();
+        let Some(last) = self.get_range(newer_than(after, through)).await?.filter(|last| is_without_puts(last)) else {
+            return Ok(true);
+        };
+        let Some(first) = self.get_range(newer_than(after, after + 1)).await?.filter(|first| is_without_puts(first))
+        else {
+            return Ok(true);
+        };
+        let before = self.get_range(Query { revision: after, count_only: true, ..Query::default() }).await?;
+        Ok(before.map_or(first.root.count, |before| before.root.count) != last.root.count)
+    }
+
     /// Finds out whether a watch from `revision` gets the deletes of that revision. With `trusts_puts`, a revision that
     /// put a watched key is taken to have none.
     pub async fn deletes_at(&self, revision: i64, trusts_puts: bool) -> Result<Deletes> {
