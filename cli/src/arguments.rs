@@ -6,7 +6,7 @@ use clap::builder::{NonEmptyStringValueParser, OsStringValueParser, TypedValuePa
 use clap::{ArgAction, Args, CommandFactory, Parser, Subcommand};
 
 use crate::commands::{generate, read, watch, write};
-use crate::{migrate, words};
+use crate::{migrate, serve_v2, words};
 
 const ABOUT: &str = "A command-line etcd client.
 
@@ -59,6 +59,8 @@ pub enum Command {
     Watch(watch::Watch),
     /// Copy keys from the v2 store to the keys API over v3
     Migrate(Box<migrate::Arguments>),
+    /// Serve etcd's v2 HTTP API to programs that speak it, on any etcd 3
+    ServeV2(serve_v2::Arguments),
     /// Run a command of etcdctl, or export, import or history
     Ctl,
     /// Show the state of the cluster and of each member
@@ -122,7 +124,7 @@ pub struct Global {
     /// The API of etcd that serves the command
     ///
     /// The default is auto, which is v2 if the cluster serves it. The two have separate keys and
-    /// users. migrate refuses this option, because it uses both.
+    /// users. migrate refuses this option, because it uses both, and serve-v2 always uses v3.
     #[arg(long, global = true, value_name = "NAME", value_parser = ["auto", "v2", "v3"], ignore_case = true)]
     pub protocol: Option<String>,
     /// Over v3, work below this path

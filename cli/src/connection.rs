@@ -109,9 +109,7 @@ impl Settings {
             lists_attempts: global.verbose > 0 && has_several_endpoints,
             origins: self.origins.clone(),
         };
-        let is_json = global.json;
-        let level = log_level(global, self.command, has_several_endpoints);
-        let config = self.config.clone().log(level, move |level, message| print_log(is_json, level, message));
+        let config = self.config_with_log(global);
         let refuse = |error: Error| {
             reporter.print(subject, &error);
             // Nothing has been sent yet, so a failure of TLS means that its files are unusable.
@@ -119,6 +117,13 @@ impl Settings {
         };
         let client = Client::new(config).map_err(refuse)?;
         Ok(Connection { client, reporter, settings: self })
+    }
+
+    /// The configuration of a client that prints its log.
+    pub fn config_with_log(&self, global: &Global) -> Config {
+        let is_json = global.json;
+        let level = log_level(global, self.command, self.config.endpoint_count() > 1);
+        self.config.clone().log(level, move |level, message| print_log(is_json, level, message))
     }
 
     fn set_timeout(&mut self, text: &str) -> Result<()> {
@@ -183,11 +188,12 @@ fn user_from_variable() -> Result<String> {
 }
 
 /// A failed endpoint is logged even if another one responded, because an operator needs to know. With a single endpoint,
-/// the call's error says it all, except in a watch, which goes on after errors.
+/// the call's error says it all, except in a watch and the gateway, which go on after errors.
 fn log_level(global: &Global, command: &str, has_several_endpoints: bool) -> LogLevel {
     // The screen of health names each failure itself.
     let has_health_screen = command == "health" && !global.json && io::stdout().is_terminal();
     match global.verbose {
+        0 | 1 if command == "serve-v2" => LogLevel::Info,
         0 if has_several_endpoints && !has_health_screen => LogLevel::Warn,
         1 if has_several_endpoints || command == "watch" => LogLevel::Info,
         0 | 1 => LogLevel::Error,
@@ -195,7 +201,7 @@ fn log_level(global: &Global, command: &str, has_several_endpoints: bool) -> Log
     }
 }
 
-fn print_log(is_json: bool, level: LogLevel, message: &str) {
+pub fn print_log(is_json: bool, level: LogLevel, message: &str) {
     let kind = match level {
         LogLevel::Error => "error",
         LogLevel::Warn => "warning",

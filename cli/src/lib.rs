@@ -24,6 +24,7 @@ pub mod fuzz;
 mod input;
 mod migrate;
 mod output;
+mod serve_v2;
 mod signals;
 #[cfg(unix)]
 #[allow(unsafe_code)]

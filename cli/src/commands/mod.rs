@@ -20,7 +20,7 @@ use crate::failure::{Exit, Failure, Result};
 use crate::output::text::escaped;
 use crate::output::{self, Out, json, progress};
 use crate::words::{self, Item, Line};
-use crate::{ctl, migrate};
+use crate::{ctl, migrate, serve_v2};
 
 /// `words` lacks the program's name.
 pub fn main(words: Vec<OsString>) -> Exit {
@@ -66,6 +66,7 @@ fn run(words: Vec<OsString>, out: &mut Out) -> Result {
         Command::Ls(ls) => ls.run(&global, &connect("ls")?, out),
         Command::Watch(watch) => watch.run(&global, &connect("watch")?, out),
         Command::Migrate(arguments) => migrate::run(&global, &arguments, out),
+        Command::ServeV2(arguments) => serve_v2::run(&global, &arguments),
         Command::Ctl => Err(Failure::usage(CTL_OPTIONS)),
         Command::Health => health::run(&global, &connect("health")?, out),
         Command::Members => cluster::members(&global, &connect("members")?, out),

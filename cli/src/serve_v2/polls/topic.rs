@@ -1,0 +1,139 @@
+//! The watchers of one caller for each key, and the place of a poll among them. One watcher of the root would miss hidden
+//! keys, such as the locks of python-etcd.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use etcd_client::keys::WatchOptions;
+use etcd_client::{Client, Result};
+
+use super::feed::Feed;
+use super::history::{Event, Place};
+
+/// How long a watcher stays after its last poll. A new one would wait up to 100 ms for etcd's history.
+const LINGER: Duration = Duration::from_secs(10);
+
+/// How long a read of the index serves the polls of a topic. Each read also shows that the caller still has its rights.
+const MAX_INDEX_AGE: Duration = Duration::from_secs(1);
+
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Subject {
+    key: String,
+    recursive: bool,
+}
+
+pub struct Topics {
+    client: Client,
+    all: Mutex<HashMap<Subject, Arc<Topic>>>,
+}
+
+impl Topics {
+    pub fn new(client: Client) -> Topics {
+        Topics { client, all: Mutex::default() }
+    }
+
+    pub(super) fn of(&self, key: &str, recursive: bool) -> Arc<Topic> {
+        let new = |subject: &Subject| {
+            let client = self.client.clone();
+            Arc::new(Topic { client, subject: subject.clone(), index: Default::default(), feeds: Mutex::default() })
+        };
+        lock(&self.all).entry(Subject { key: key.to_owned(), recursive }).or_insert_with_key(new).clone()
+    }
+
+    /// Ends the watchers that no poll has needed for a while.
+    pub fn sweep(&self) {
+        lock(&self.all).retain(|_, topic| {
+            let mut feeds = lock(&topic.feeds);
+            feeds.retain(|feed| Arc::strong_count(feed) > 1 || feed.used_at().elapsed() < LINGER);
+            !feeds.is_empty() || Arc::strong_count(topic) > 1
+        });
+    }
+}
+
+pub struct Topic {
+    client: Client,
+    subject: Subject,
+    /// The last index that was read, and when.
+    index: tokio::sync::Mutex<Option<(u64, Instant)>>,
+    feeds: Mutex<Vec<Arc<Feed>>>,
+}
+
+impl Topic {
+    pub async fn read_index(&self) -> Result<u64> {
+        self.client.keys().watch_index(&self.subject.key, self.subject.recursive).await
+    }
+
+    pub async fn recent_index(&self) -> Result<u64> {
+        let mut last = self.index.lock().await;
+        if let Some((index, read_at)) = *last
+            && read_at.elapsed() < MAX_INDEX_AGE
+        {
+            return Ok(index);
+        }
+        let index = self.read_index().await?;
+        *last = Some((index, Instant::now()));
+        Ok(index)
+    }
+
+    /// The feed that begins nearest before the place, or else a new one.
+    fn feed_for(&self, place: Place, has_history: bool) -> Result<Arc<Feed>> {
+        let mut feeds = lock(&self.feeds);
+        feeds.retain(|feed| feed.start().is_some());
+        if let Some(feed) = feeds.iter().filter(|feed| feed.start() <= Some(place)).max_by_key(|feed| feed.start()) {
+            return Ok(feed.clone());
+        }
+        let options = WatchOptions::new()
+            .recursive(self.subject.recursive)
+            .after_index(place.after_index)
+            .await_history(has_history);
+        let watcher = self.client.keys().watch_with(&self.subject.key, &options)?;
+        let feed = Arc::new(Feed::new(watcher, place.after_index, !has_history));
+        feeds.push(feed.clone());
+        Ok(feed)
+    }
+}
+
+/// Where a poll is in the events of its topic.
+pub struct Cursor {
+    topic: Arc<Topic>,
+    feed: Arc<Feed>,
+    place: Place,
+}
+
+impl Cursor {
+    /// `index` is the store's.
+    pub fn from_now(topic: Arc<Topic>, index: u64) -> Result<Cursor> {
+        let place = Place::after(index);
+        Ok(Cursor { feed: topic.feed_for(place, false)?, topic, place })
+    }
+
+    /// Returns when `next` has at hand what is due from the history: an event, or the error that it is gone.
+    pub async fn after(topic: Arc<Topic>, index: u64) -> Result<Cursor> {
+        let place = Place::after(index);
+        let cursor = Cursor { feed: topic.feed_for(place, true)?, topic, place };
+        cursor.feed.ready().await?;
+        Ok(cursor)
+    }
+
+    /// Cancel-safe.
+    pub async fn next(&mut self) -> Result<Event> {
+        loop {
+            if let Some(event) = self.feed.next(self.place).await? {
+                self.place = event.past();
+                return Ok(event);
+            }
+            self.feed = self.topic.feed_for(self.place, false)?;
+        }
+    }
+}
+
+impl Drop for Cursor {
+    fn drop(&mut self) {
+        self.feed.on_leave();
+    }
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
