@@ -4,7 +4,7 @@
 //! `--guest`, admits only callers whose password etcd has checked.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use base64::Engine;
@@ -16,6 +16,7 @@ use tokio::time::timeout;
 use tokio_util::task::TaskTracker;
 
 use super::answer::Refusal;
+use super::lock;
 use super::polls::Topics;
 use crate::connection::CLOSE_TIMEOUT;
 
@@ -26,8 +27,8 @@ const MAX_CLIENTS: usize = 64;
 const MAX_RUNNING_LOGINS: usize = 2;
 const MAX_WAIT_FOR_TURN: Duration = Duration::from_secs(5);
 
-/// How long the gateway relies on etcd's word that authentication is on.
-const MAX_AUTH_AGE: Duration = Duration::from_secs(1);
+/// How long the gateway relies on etcd's word that authentication is on. Asking again costs a login.
+const MAX_AUTH_AGE: Duration = Duration::from_secs(10);
 
 /// All that have the same name and password.
 pub struct Caller {
@@ -58,8 +59,8 @@ pub struct Logins {
     /// Has no login.
     config: Config,
     needs_checked_password: bool,
-    /// When etcd last said that authentication is on.
-    auth_seen_at: tokio::sync::Mutex<Option<Instant>>,
+    /// When the gateway last asked whether authentication is still on.
+    auth_asked_at: Mutex<Instant>,
     known: Mutex<HashMap<Credentials, Known>>,
     turns: Semaphore,
     closing: TaskTracker,
@@ -73,7 +74,7 @@ impl Logins {
             // A client names its endpoints without the logins in their URLs.
             config: config.credentials("", "").endpoints(own_client.endpoints()?),
             own: Caller::new(own_client),
-            auth_seen_at: tokio::sync::Mutex::default(),
+            auth_asked_at: Mutex::new(Instant::now()),
             known: Mutex::default(),
             turns: Semaphore::new(MAX_RUNNING_LOGINS),
             closing: TaskTracker::new(),
@@ -89,7 +90,7 @@ impl Logins {
         self.own
             .client
             .cluster_id()
-            .or_else(|| self.known().values().find_map(|known| known.caller.client.cluster_id()))
+            .or_else(|| lock(&self.known).values().find_map(|known| known.caller.client.cluster_id()))
     }
 
     pub async fn caller(&self, authorization: Option<&HeaderValue>) -> Result<Arc<Caller>, Refusal> {
@@ -98,8 +99,10 @@ impl Logins {
         };
         let credentials = credentials_of(authorization).ok_or_else(Refusal::unauthorized)?;
         let Some(caller) = self.find(&credentials) else { return Box::pin(self.log_in(credentials)).await };
-        if self.needs_checked_password {
-            Box::pin(self.require_auth()).await?;
+        // etcd ignores tokens once authentication is off, so the caller's client would not notice that.
+        if self.needs_checked_password && self.is_auth_check_due() && !caller.client.auth().login().await? {
+            self.forget_all();
+            return Err(Refusal::unauthorized());
         }
         Ok(caller)
     }
@@ -107,26 +110,20 @@ impl Logins {
     /// Ends the watchers that no poll has needed for a while.
     pub fn sweep(&self) {
         self.own.topics.sweep();
-        for known in self.known().values() {
+        for known in lock(&self.known).values() {
             known.caller.topics.sweep();
         }
     }
 
     /// Closes the callers' clients, which then revoke the leases that they have emptied.
     pub async fn close(&self) {
-        for (_, known) in self.known().drain() {
-            self.start_closing(known);
-        }
+        self.forget_all();
         self.closing.close();
         self.closing.wait().await;
     }
 
-    fn known(&self) -> MutexGuard<'_, HashMap<Credentials, Known>> {
-        self.known.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     fn find(&self, credentials: &Credentials) -> Option<Arc<Caller>> {
-        let mut all = self.known();
+        let mut all = lock(&self.known);
         let known = all.get_mut(credentials)?;
         known.used_at = Instant::now();
         Some(known.caller.clone())
@@ -147,7 +144,7 @@ impl Logins {
     }
 
     fn add(&self, credentials: Credentials, client: Client) -> Result<Arc<Caller>, Refusal> {
-        let mut all = self.known();
+        let mut all = lock(&self.known);
         if all.len() >= MAX_CLIENTS && !all.contains_key(&credentials) {
             // A request or a poll holds its caller.
             let is_idle = |known: &Known| Arc::strong_count(&known.caller) == 1;
@@ -165,19 +162,19 @@ impl Logins {
         self.closing.spawn_blocking(move || known.caller.client.close(CLOSE_TIMEOUT));
     }
 
-    /// etcd ignores tokens once authentication is off, so a caller's client would not notice that.
-    async fn require_auth(&self) -> Result<(), Refusal> {
-        let asked_at = Instant::now();
-        let is_current = |seen_at: Instant| asked_at.saturating_duration_since(seen_at) < MAX_AUTH_AGE;
-        let is_late = |_| Refusal::unavailable("the cluster has not said in time whether authentication is on");
-        let mut seen_at = timeout(MAX_WAIT_FOR_TURN, self.auth_seen_at.lock()).await.map_err(is_late)?;
-        if !seen_at.is_some_and(is_current) {
-            if !self.own.client.auth().is_enabled().await? {
-                return Err(Refusal::unauthorized());
-            }
-            *seen_at = Some(Instant::now());
+    fn forget_all(&self) {
+        for (_, known) in lock(&self.known).drain() {
+            self.start_closing(known);
         }
-        Ok(())
+    }
+
+    fn is_auth_check_due(&self) -> bool {
+        let mut asked_at = lock(&self.auth_asked_at);
+        let is_due = asked_at.elapsed() >= MAX_AUTH_AGE;
+        if is_due {
+            *asked_at = Instant::now();
+        }
+        is_due
     }
 }
 

@@ -16,7 +16,7 @@ mod routes;
 mod server;
 
 use std::net::{SocketAddr, ToSocketAddrs};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use clap::Args;
 use etcd_client::{LogLevel, Protocol};
@@ -100,6 +100,11 @@ pub fn run(global: &Global, arguments: &Arguments) -> Result {
         gateway.logins.close().await;
         Ok(Exit::Done)
     })
+}
+
+/// A panic in one request must not end the others.
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// A client tries each URL in turn, so one that stood twice would get a failed write twice.

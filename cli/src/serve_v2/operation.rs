@@ -58,8 +58,7 @@ impl<'a> Fields<'a> {
         let sorted = flag(form, "sorted")?;
         let wait = flag(form, "wait")?;
         let dir = flag(form, "dir")?;
-        // Every get is fresh.
-        flag(form, "quorum")?;
+        let quorum = flag(form, "quorum")?;
         let stream = flag(form, "stream")?;
         if wait && method != Method::GET {
             return Err(Refusal::new(ApiCode::INVALID_FIELD, "\"wait\" can only be used with GET requests"));
@@ -97,7 +96,8 @@ impl<'a> Fields<'a> {
             wants_nodes,
             recursive,
             sorted,
-            wait,
+            // v2 answers a quorum get at once. Otherwise that field changes nothing, because every get is fresh.
+            wait: wait && !quorum,
             wait_index,
             stream,
         })

@@ -1,6 +1,8 @@
 //! The paths beside `/v2/keys`, which need no login. They show a cluster whose only member and leader is the gateway, so
 //! that a client which syncs stays with it.
 
+use std::time::Duration;
+
 use hyper::http::uri::Authority;
 use hyper::{Method, StatusCode};
 use serde_json::{Value, json};
@@ -16,6 +18,9 @@ const MEMBER_NAME: &str = "etcdc";
 /// Clients choose v3 if they find a newer release here.
 const VERSION: &str = "2.3.8";
 const CLUSTER_VERSION: &str = "2.3.0";
+
+/// The pages must also come while the cluster is silent, within the second that many clients allow.
+const MAX_WAIT_FOR_ID: Duration = Duration::from_millis(500);
 
 pub async fn answer(gateway: &Gateway, method: &Method, path: &str, host: Option<&Authority>) -> Answer {
     let is_read = matches!(*method, Method::GET | Method::HEAD);
@@ -43,6 +48,11 @@ pub async fn answer(gateway: &Gateway, method: &Method, path: &str, host: Option
     };
     if !is_read {
         return answer::wrong_method("GET,HEAD");
+    }
+    // Clients tell etcd from other servers by the id on this page.
+    if below(path, "/v2/members").is_some() && gateway.logins.cluster_id().is_none() {
+        // Any answer of the cluster tells it, also a refusal.
+        gateway.logins.own_client().keys().watch_index("/", true).timeout(MAX_WAIT_FOR_ID).await.ok();
     }
     answer::with_cluster_id(page, gateway.logins.cluster_id())
 }

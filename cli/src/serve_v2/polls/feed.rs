@@ -1,6 +1,6 @@
 //! A watcher that polls share. It has no task: one of the waiting polls reads it, so it is read only while somebody waits.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::Mutex;
 use std::time::Instant;
 
 use etcd_client::keys::Watcher;
@@ -8,6 +8,7 @@ use etcd_client::{Error, ErrorKind, Result};
 use tokio::sync::{Notify, OnceCell};
 
 use super::history::{Event, History, Place};
+use crate::serve_v2::lock;
 
 pub struct Feed {
     watcher: tokio::sync::Mutex<Watcher>,
@@ -37,16 +38,16 @@ impl Feed {
 
     /// The earliest place that a new poll can have here. None if the watcher has ended.
     pub fn start(&self) -> Option<Place> {
-        let state = self.state();
+        let state = lock(&self.state);
         if state.failure.is_none() { Some(state.history.start()) } else { None }
     }
 
     pub fn used_at(&self) -> Instant {
-        self.state().used_at
+        lock(&self.state).used_at
     }
 
     pub fn on_leave(&self) {
-        self.state().used_at = Instant::now();
+        lock(&self.state).used_at = Instant::now();
     }
 
     /// Fails only for an outage. Any other error ends the feed, and `next` tells of it.
@@ -76,7 +77,7 @@ impl Feed {
     }
 
     fn look_up(&self, place: Place) -> Option<Result<Option<Event>>> {
-        let State { history, failure, .. } = &*self.state();
+        let State { history, failure, .. } = &*lock(&self.state);
         if place < history.start() {
             return Some(Ok(None));
         }
@@ -95,9 +96,9 @@ impl Feed {
             Err(error) => return self.unless_final(Err(error)),
         };
         match event.to_v2_json() {
-            Ok(json) => self.state().history.add(event.index(), event.more_follow(), (json + "\n").into()),
+            Ok(json) => lock(&self.state).history.add(event.index(), event.more_follow(), (json + "\n").into()),
             // The watcher is past the event.
-            Err(error) => self.state().failure = Some(error),
+            Err(error) => lock(&self.state).failure = Some(error),
         }
         self.changed.notify_waiters();
         Ok(())
@@ -107,16 +108,12 @@ impl Feed {
     fn unless_final(&self, result: Result<()>) -> Result<()> {
         match result {
             Err(error) if !is_passing(&error) => {
-                self.state().failure = Some(error);
+                lock(&self.state).failure = Some(error);
                 self.changed.notify_waiters();
                 Ok(())
             }
             result => result,
         }
-    }
-
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

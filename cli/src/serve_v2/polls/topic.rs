@@ -2,7 +2,7 @@
 //! keys, such as the locks of python-etcd.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use etcd_client::keys::WatchOptions;
@@ -10,6 +10,7 @@ use etcd_client::{Client, Result};
 
 use super::feed::Feed;
 use super::history::{Event, Place};
+use crate::serve_v2::lock;
 
 /// How long a watcher stays after its last poll. A new one would wait up to 100 ms for etcd's history.
 const LINGER: Duration = Duration::from_secs(10);
@@ -132,8 +133,4 @@ impl Drop for Cursor {
     fn drop(&mut self) {
         self.feed.on_leave();
     }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
