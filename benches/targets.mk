@@ -1,7 +1,7 @@
 # The benchmarks, and the counts of a call: docs/contributing/performance.md. `make bench NAME=scan` runs the target measure-scan.
 
 # Each of these has a tiny round, and a driver of its name in benches/drivers. v3-member uses that of v3.
-DRIVEN_BENCHMARKS := v3 v3-member batching contention keys watch scan locks options breadth rust etcdc
+DRIVEN_BENCHMARKS := v3 v3-member batching contention keys watch scan locks options breadth rust etcdc gateway
 # These are Rust tests in the fault laboratory.
 FAULT_BENCHMARKS := recovery lock-contest
 BENCHMARKS := $(DRIVEN_BENCHMARKS) $(FAULT_BENCHMARKS)
@@ -29,8 +29,8 @@ measure-v3-member:
 measure-batching measure-contention measure-scan measure-locks measure-options: measure-%:
 	$(BUILD) library && benches/drivers/$* "$(BUILT)"
 
-measure-etcdc:
-	$(BUILD) etcdc && benches/drivers/etcdc "$(PROGRAM)"
+measure-etcdc measure-gateway: measure-%:
+	$(BUILD) etcdc && benches/drivers/$* "$(PROGRAM)"
 
 # INSTALLED=PREFIX skips the build. ROWS, SEED and ROUNDS are the driver's options.
 measure-breadth: $(if $(INSTALLED),,staged)

@@ -110,14 +110,14 @@ def is_up(server, path):
 class Etcd(Server):
     """A private etcd with its data in memory, so that no disk is waited for. 3.4 serves the v2 API too."""
 
-    def __init__(self, version: str, tls: bool = False) -> None:
+    def __init__(self, version: str, tls: bool = False, more_flags: tuple[str, ...] = ()) -> None:
         environment = os.environ | {"ETCD_TEST_SERVER": version}
         if os.access("/dev/shm", os.W_OK):
             environment["TMPDIR"] = "/dev/shm"
         else:
             say("There is no /dev/shm: etcd's data is on a disk, and so are the figures of put.")
         # Without logs, snapshots and compaction in the middle of a measurement.
-        flags = ["--logger=zap", "--log-level=error", "--snapshot-count=100000000"]
+        flags = ["--logger=zap", "--log-level=error", "--snapshot-count=100000000", *more_flags]
         if version != "3.4":
             flags.append("--compaction-batch-limit=100000")
         options = [word for flag in flags for word in ("--flag", flag)] + (["--tls"] if tls else [])
