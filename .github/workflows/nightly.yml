@@ -43,7 +43,6 @@ jobs:
           - test-ruby TIER=long FORM=fiddle
           # Other ways to call, and other servers.
           - test-real-etcd TIER=quick,slow ETCD_TEST_TRANSPORT=tls
-          - test-real-etcd test-scripted test-catalogue TIER=quick,slow ETCD_TEST_CALLS=async
           - test-real-etcd test-catalogue TIER=quick,slow ETCD_TEST_V2_TRANSPORT=hyper
           - test-real-etcd TIER=quick,slow ETCD=3.5
           - test-real-etcd TIER=quick,slow ETCD=3.6

@@ -3,16 +3,17 @@
 use std::ptr::{null, null_mut};
 use std::sync::{Arc, Mutex};
 
-use etcd_test_harness::capi::border::future::*;
-use etcd_test_harness::capi::client::discovery::etcd_discover_srv;
-use etcd_test_harness::capi::client::*;
-use etcd_test_harness::capi::keys::etcd_keys_set;
-use etcd_test_harness::capi::keys::watcher::etcd_watcher_free;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Future, Queue, Watch, take_response};
+use ::etcd_client::capi::admin::auth::etcd_auth_status;
+use ::etcd_client::capi::border::future::*;
+use ::etcd_client::capi::client::discovery::etcd_discover_srv;
+use ::etcd_client::capi::client::*;
+use ::etcd_client::capi::keys::etcd_keys_set;
+use ::etcd_client::capi::keys::watcher::etcd_watcher_free;
+use ::etcd_client::capi::status::*;
 use etcd_test_support::{EtcdServer, Place, Reply, ScriptedServer, wait_until};
 
 use crate::alone::in_a_process_of_its_own;
+use crate::harness::{Client, Config, Future, Queue, Watch, take_response};
 use crate::raw::told;
 
 const BODY: &str = r#"{"action":"get","node":{"key":"/a","value":"one"}}"#;
@@ -81,7 +82,7 @@ fn statuses_inside(client: &Arc<Client>, queue: Option<&Queue>) -> Vec<(&'static
                         .status,
                 ),
                 ("members", inside.members_list(None).err().map_or(0, |failure| failure.status)),
-                ("auth", inside.auth().status().err().map_or(0, |failure| failure.status)),
+                ("auth", told(|e| etcd_auth_status(raw, null(), &mut false, e)).status),
                 ("version", inside.version().err().map_or(0, |failure| failure.status)),
                 ("sync", told(|e| etcd_client_sync(raw, null(), e)).status),
                 ("auto_sync", told(|e| etcd_client_auto_sync(raw, null(), 1000, e)).status),
@@ -144,7 +145,7 @@ fn everything_else_may_be_done_inside_freeing_what_is_being_delivered_too() {
             unsafe {
                 let value = take_response(future).expect("an answer").value().to_owned();
                 let client = raw_client as *mut etcd_client;
-                let next = etcd_test_harness::capi::keys::etcd_keys_get_async(client, null(), c"/a".as_ptr(), null());
+                let next = ::etcd_client::capi::keys::etcd_keys_get_async(client, null(), c"/a".as_ptr(), null());
                 etcd_client_free(client);
                 etcd_future_cancel(raw_other as *mut etcd_future);
                 etcd_future_free(raw_other as *mut etcd_future);
@@ -176,12 +177,12 @@ fn a_queue_may_be_freed_inside_a_callback_that_it_runs() {
     futures.iter().for_each(|future| assert_eq!(future.wait(-1), ETCD_OK));
     let first = futures[0].on_ready(Some(&queue), move |_| {
         // SAFETY: the queue is freed here and nowhere else.
-        unsafe { etcd_test_harness::capi::border::queue::etcd_queue_free(address as *mut _) };
+        unsafe { ::etcd_client::capi::border::queue::etcd_queue_free(address as *mut _) };
     });
     let second = futures[1].on_ready(Some(&queue), |_| {});
     std::mem::forget(queue);
     // SAFETY: the queue is alive when the poll begins.
-    assert_eq!(unsafe { etcd_test_harness::capi::border::queue::etcd_queue_poll(raw, 0, 0) }, 1);
+    assert_eq!(unsafe { ::etcd_client::capi::border::queue::etcd_queue_poll(raw, 0, 0) }, 1);
     assert_eq!((first.1.called(), first.1.dropped()), (1, 1));
     assert_eq!((second.1.called(), second.1.dropped()), (0, 1));
 }

@@ -4,12 +4,12 @@ use std::ptr::null;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::capi::border::context::*;
-use etcd_test_harness::capi::keys::etcd_keys_get;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, Delete, Failure, Get, Set};
+use etcd_client::capi::border::context::*;
+use etcd_client::capi::keys::etcd_keys_get;
+use etcd_client::capi::status::*;
 use etcd_test_support::{Gate, HangingListener, Place, Reply, ScriptedServer};
 
+use crate::harness::{Client, Config, Context, Failure, Get, Set};
 use crate::raw::{self, Owned, told};
 
 const BODY: &str = r#"{"action":"get","node":{"key":"/a","value":"one"}}"#;
@@ -22,7 +22,7 @@ fn every_call(client: &Client, context: &Context) -> [Failure; 4] {
         client.get_with(Some(context), "/a", &Get::default()).expect_err("ended"),
         client.set_with(Some(context), "/a", "x", &Set::default()).expect_err("ended"),
         client.create_with(Some(context), "/a", "x").expect_err("ended"),
-        client.delete_with(Some(context), "/a", &Delete::default()).expect_err("ended"),
+        client.delete_with(Some(context), "/a").expect_err("ended"),
     ]
 }
 

@@ -4,12 +4,12 @@ use std::ffi::{c_char, c_void};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::capi::client::etcd_client_close;
-use etcd_test_harness::capi::client::log::{ETCD_LOG_DEBUG, etcd_config_set_log};
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config};
+use etcd_client::capi::client::etcd_client_close;
+use etcd_client::capi::client::log::{ETCD_LOG_DEBUG, etcd_config_set_log};
+use etcd_client::capi::status::*;
 use etcd_test_support::{Gate, Place, Reply, ScriptedServer};
 
+use crate::harness::{Client, Config};
 use crate::raw::{self, told};
 
 const BODY: &str = r#"{"action":"get","node":{"key":"/a","value":"one"}}"#;
@@ -124,8 +124,8 @@ fn freeing_without_a_close_lets_running_calls_go_on_to_their_end() {
         let mut response = std::ptr::null_mut();
         // SAFETY: the client is alive when the call begins; the response is freed.
         unsafe {
-            use etcd_test_harness::capi::keys::etcd_keys_get;
-            use etcd_test_harness::capi::keys::response::etcd_response_free;
+            use etcd_client::capi::keys::etcd_keys_get;
+            use etcd_client::capi::keys::response::etcd_response_free;
             let told = told(|error| {
                 etcd_keys_get(client, std::ptr::null(), c"/a".as_ptr(), std::ptr::null(), &mut response, error)
             });

@@ -6,12 +6,12 @@ use std::sync::{Arc, Barrier};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::capi::border::context::*;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Context, Queue, Told};
+use etcd_client::capi::border::context::*;
+use etcd_client::capi::status::*;
 use etcd_test_support::wait_until;
 
 use crate::alone::{allocated, in_a_process_of_its_own, threads};
+use crate::harness::{Context, Queue, Told};
 
 const HOUR_MS: i64 = 3_600_000;
 const PATIENCE: Duration = Duration::from_secs(30);

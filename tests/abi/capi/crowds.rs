@@ -3,10 +3,10 @@
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Config, Context, Get};
+use etcd_client::capi::status::*;
 use etcd_test_support::{EtcdServer, Gate, Oracle, Place, Reply, ScriptedServer};
 
+use crate::harness::{Config, Context, Get};
 use crate::little_memory::in_a_process_beside;
 
 const CROWD: usize = 100;

@@ -6,16 +6,16 @@ use std::sync::Arc;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::capi::admin::members::*;
-use etcd_test_harness::capi::border::future::*;
-use etcd_test_harness::capi::client::monitoring::*;
-use etcd_test_harness::capi::client::*;
-use etcd_test_harness::capi::keys::*;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, Future, Queue, take_response};
+use ::etcd_client::capi::admin::members::*;
+use ::etcd_client::capi::border::future::*;
+use ::etcd_client::capi::client::monitoring::*;
+use ::etcd_client::capi::client::*;
+use ::etcd_client::capi::keys::*;
+use ::etcd_client::capi::status::*;
 use etcd_test_support::{EtcdServer, Gate, Place, Reply, ScriptedServer, wait_until};
 
 use crate::alone::{descriptors, in_a_process_of_its_own, threads};
+use crate::harness::{Client, Config, Context, Future, Queue, take_response};
 use crate::raw::told;
 
 const BODY: &str = r#"{"action":"get","node":{"key":"/a","value":"one"}}"#;
@@ -307,9 +307,9 @@ fn the_twins_of_all_other_calls_bring_what_these_bring() {
         assert_eq!(future.wait(-1), ETCD_OK);
         let mut version = null_mut();
         assert_eq!(told(|error| etcd_future_take_version(future.raw(), &mut version, error)).status, ETCD_OK);
-        let text = CStr::from_ptr(etcd_test_harness::capi::client::monitoring::etcd_server_version_server(version));
+        let text = CStr::from_ptr(::etcd_client::capi::client::monitoring::etcd_server_version_server(version));
         assert_eq!(text.to_str().expect("UTF-8"), client.version().expect("a version").0);
-        etcd_test_harness::capi::client::monitoring::etcd_server_version_free(version);
+        ::etcd_client::capi::client::monitoring::etcd_server_version_free(version);
 
         let future = Future::of(etcd_client_health_async(raw, null(), null()));
         assert_eq!(future.wait(-1), ETCD_OK);

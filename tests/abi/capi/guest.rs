@@ -5,18 +5,18 @@ use std::ptr::{null, null_mut};
 use std::sync::Mutex;
 use std::thread;
 
-use etcd_test_harness::capi::border::context::*;
-use etcd_test_harness::capi::border::strings::*;
-use etcd_test_harness::capi::client::config::*;
-use etcd_test_harness::capi::client::log::*;
-use etcd_test_harness::capi::client::*;
-use etcd_test_harness::capi::keys::options::*;
-use etcd_test_harness::capi::keys::*;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, Get};
+use ::etcd_client::capi::border::context::*;
+use ::etcd_client::capi::border::strings::*;
+use ::etcd_client::capi::client::config::*;
+use ::etcd_client::capi::client::log::*;
+use ::etcd_client::capi::client::*;
+use ::etcd_client::capi::keys::options::*;
+use ::etcd_client::capi::keys::*;
+use ::etcd_client::capi::status::*;
 use etcd_test_support::{EtcdServer, Reply, ScriptedServer, refused_endpoint, wait_until};
 
 use crate::alone::{allocated, descriptors, in_a_process_of_its_own, threads};
+use crate::harness::{Client, Config, Context, Get};
 use crate::raw::{self, Owned, c, told};
 
 const BODY: &str = r#"{"action":"get","node":{"key":"/a","value":"one"}}"#;

@@ -1,10 +1,10 @@
 //! What thousands of watchers cost a process that waits for their events.
 
-use etcd_test_harness::capi::status::ETCD_ERR_DEADLINE_EXCEEDED;
-use etcd_test_harness::{Client, Watch, Watcher};
+use etcd_client::capi::status::ETCD_ERR_DEADLINE_EXCEEDED;
 use etcd_test_support::{EtcdServer, wait_until};
 
 use crate::alone::{descriptors, in_a_process_of_its_own};
+use crate::harness::{Client, Watch, Watcher};
 
 const WATCHERS: usize = 2000;
 

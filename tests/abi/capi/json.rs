@@ -1,8 +1,9 @@
 //! A response as JSON: what etcd sent, with the index and the cluster's id from its headers.
 
-use etcd_test_harness::{Client, Get, Set};
 use etcd_test_support::{Answer, EtcdServer, Oracle, Reply, ScriptedServer};
 use serde_json::{Value, json};
+
+use crate::harness::{Client, Get, Set};
 
 fn parsed(json: &str) -> Value {
     serde_json::from_str(json).expect("JSON")
@@ -28,8 +29,7 @@ fn the_json_of_a_response_is_what_etcd_sends_with_what_its_headers_say() {
     client.set_with(None, "/d/empty", "", &Set { dir: true, ..Set::default() }).expect("set");
     client.create_in_order("/d/queue", "y", Some(600_000)).expect("created");
     for key in ["/d/sub-2/2", "/d/sub-3/3", "/d/expiring", "/d/empty", "/d/sub-0", "/d"] {
-        let got =
-            client.get_with(None, key, &Get { recursive: true, sort: true, quorum: false, no_ttls: false }).expect(key);
+        let got = client.get_with(None, key, &Get { recursive: true, sort: true }).expect(key);
         let answer = oracle.get(&format!("/v2/keys{key}?recursive=true&sorted=true"));
         assert_eq!(parsed(&got.json), expected(&answer), "{key}");
     }

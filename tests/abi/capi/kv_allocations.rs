@@ -2,15 +2,15 @@
 
 use std::ptr::{null, null_mut};
 
-use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_AUTO;
-use etcd_test_harness::capi::kv::get_options::*;
-use etcd_test_harness::capi::kv::response::*;
-use etcd_test_harness::capi::kv::write_options::*;
-use etcd_test_harness::capi::kv::*;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Txn};
+use etcd_client::capi::client::config::ETCD_PROTOCOL_AUTO;
+use etcd_client::capi::kv::get_options::*;
+use etcd_client::capi::kv::response::*;
+use etcd_client::capi::kv::write_options::*;
+use etcd_client::capi::kv::*;
+use etcd_client::capi::status::*;
 use etcd_test_support::ScriptedGrpc;
 
+use crate::harness::{Client, Txn};
 use crate::large_allocations::{Call, Error, Given, each_large_allocation_fails_once, given};
 use crate::large_answers::{REFUSED, of_v3};
 use crate::little_memory::in_a_process_beside;

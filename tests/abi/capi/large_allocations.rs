@@ -3,20 +3,20 @@
 use std::ffi::CStr;
 use std::ptr::{null, null_mut};
 
-use etcd_test_harness::capi::admin::auth::*;
-use etcd_test_harness::capi::admin::members::*;
-use etcd_test_harness::capi::admin::roles::*;
-use etcd_test_harness::capi::border::error::*;
-use etcd_test_harness::capi::border::future::*;
-use etcd_test_harness::capi::border::strings::*;
-use etcd_test_harness::capi::client::config::*;
-use etcd_test_harness::capi::client::monitoring::*;
-use etcd_test_harness::capi::client::*;
-use etcd_test_harness::capi::keys::options::*;
-use etcd_test_harness::capi::keys::response::*;
-use etcd_test_harness::capi::keys::watcher::*;
-use etcd_test_harness::capi::keys::*;
-use etcd_test_harness::capi::status::*;
+use ::etcd_client::capi::admin::auth::*;
+use ::etcd_client::capi::admin::members::*;
+use ::etcd_client::capi::admin::roles::*;
+use ::etcd_client::capi::border::error::*;
+use ::etcd_client::capi::border::future::*;
+use ::etcd_client::capi::border::strings::*;
+use ::etcd_client::capi::client::config::*;
+use ::etcd_client::capi::client::monitoring::*;
+use ::etcd_client::capi::client::*;
+use ::etcd_client::capi::keys::options::*;
+use ::etcd_client::capi::keys::response::*;
+use ::etcd_client::capi::keys::watcher::*;
+use ::etcd_client::capi::keys::*;
+use ::etcd_client::capi::status::*;
 use etcd_test_support::{Reply, Request, ScriptedGrpc, ScriptedServer};
 
 use crate::large_answers::{REFUSED, VALUE, of_v2, of_v3};

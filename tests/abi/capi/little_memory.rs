@@ -3,7 +3,7 @@
 use std::ptr::null_mut;
 use std::time::Duration;
 
-use etcd_test_harness::capi::border::error::*;
+use etcd_client::capi::border::error::*;
 use etcd_test_support::{Reply, Request, ScriptedServer, stage};
 
 /// Where the server of the test is, for the process that has little memory: the server itself needs much.

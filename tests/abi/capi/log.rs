@@ -5,13 +5,13 @@ use std::ptr::{null, null_mut};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicPtr, AtomicUsize, Ordering};
 
-use etcd_test_harness::capi::border::strings::etcd_strings_free;
-use etcd_test_harness::capi::client::config::*;
-use etcd_test_harness::capi::client::log::*;
-use etcd_test_harness::capi::client::monitoring::*;
-use etcd_test_harness::capi::client::*;
-use etcd_test_harness::capi::keys::*;
-use etcd_test_harness::capi::status::*;
+use ::etcd_client::capi::border::strings::etcd_strings_free;
+use ::etcd_client::capi::client::config::*;
+use ::etcd_client::capi::client::log::*;
+use ::etcd_client::capi::client::monitoring::*;
+use ::etcd_client::capi::client::*;
+use ::etcd_client::capi::keys::*;
+use ::etcd_client::capi::status::*;
 use etcd_test_support::{Reply, ScriptedServer, refused_endpoint};
 
 use crate::raw::{self, Owned, c, text, told};

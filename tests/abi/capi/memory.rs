@@ -2,18 +2,18 @@
 
 use std::ptr::{null, null_mut};
 
-use etcd_test_harness::capi::admin::auth::etcd_auth_user_list;
-use etcd_test_harness::capi::admin::members::{etcd_members_free, etcd_members_list};
-use etcd_test_harness::capi::border::strings::*;
-use etcd_test_harness::capi::client::config::etcd_config_set_request_timeout_ms;
-use etcd_test_harness::capi::client::etcd_client;
-use etcd_test_harness::capi::client::monitoring::etcd_client_stats;
-use etcd_test_harness::capi::client::tls::etcd_config_add_ca_pem;
-use etcd_test_harness::capi::keys::options::*;
-use etcd_test_harness::capi::keys::response::*;
-use etcd_test_harness::capi::keys::watcher::*;
-use etcd_test_harness::capi::keys::*;
-use etcd_test_harness::capi::status::*;
+use ::etcd_client::capi::admin::auth::etcd_auth_user_list;
+use ::etcd_client::capi::admin::members::{etcd_members_free, etcd_members_list};
+use ::etcd_client::capi::border::strings::*;
+use ::etcd_client::capi::client::config::etcd_config_set_request_timeout_ms;
+use ::etcd_client::capi::client::etcd_client;
+use ::etcd_client::capi::client::monitoring::etcd_client_stats;
+use ::etcd_client::capi::client::tls::etcd_config_add_ca_pem;
+use ::etcd_client::capi::keys::options::*;
+use ::etcd_client::capi::keys::response::*;
+use ::etcd_client::capi::keys::watcher::*;
+use ::etcd_client::capi::keys::*;
+use ::etcd_client::capi::status::*;
 use etcd_test_support::{Reply, Request};
 
 use crate::little_memory::{Got, MIB, got, in_little_memory, within};

@@ -1,9 +1,9 @@
 //! The memory of a mirror follows its live keys.
 
-use etcd_test_harness::{Config, Context, KvDelete, KvGet, Txn};
 use etcd_test_support::{EtcdServer, wait_until};
 
 use crate::alone::{allocated, in_a_process_of_its_own};
+use crate::harness::{Config, Context, KvDelete, KvGet, Txn};
 use crate::little_memory::MIB;
 
 #[test]

@@ -3,17 +3,17 @@
 use std::ffi::c_void;
 use std::ptr::{null, null_mut};
 
-use etcd_test_harness::capi::border::context::*;
-use etcd_test_harness::capi::border::error::*;
-use etcd_test_harness::capi::border::strings::*;
-use etcd_test_harness::capi::client::config::*;
-use etcd_test_harness::capi::client::log::*;
-use etcd_test_harness::capi::client::monitoring::*;
-use etcd_test_harness::capi::client::*;
-use etcd_test_harness::capi::keys::options::*;
-use etcd_test_harness::capi::keys::response::*;
-use etcd_test_harness::capi::keys::*;
-use etcd_test_harness::capi::status::*;
+use ::etcd_client::capi::border::context::*;
+use ::etcd_client::capi::border::error::*;
+use ::etcd_client::capi::border::strings::*;
+use ::etcd_client::capi::client::config::*;
+use ::etcd_client::capi::client::log::*;
+use ::etcd_client::capi::client::monitoring::*;
+use ::etcd_client::capi::client::*;
+use ::etcd_client::capi::keys::options::*;
+use ::etcd_client::capi::keys::response::*;
+use ::etcd_client::capi::keys::*;
+use ::etcd_client::capi::status::*;
 use etcd_test_support::{Reply, ScriptedServer, refused_endpoint};
 
 use crate::raw::{self, Owned, told};

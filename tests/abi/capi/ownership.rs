@@ -3,16 +3,16 @@
 use std::ptr::{null, null_mut};
 use std::thread;
 
-use etcd_test_harness::capi::border::context::*;
-use etcd_test_harness::capi::border::error::*;
-use etcd_test_harness::capi::border::strings::*;
-use etcd_test_harness::capi::client::config::*;
-use etcd_test_harness::capi::client::monitoring::*;
-use etcd_test_harness::capi::client::*;
-use etcd_test_harness::capi::keys::options::*;
-use etcd_test_harness::capi::keys::response::*;
-use etcd_test_harness::capi::keys::*;
-use etcd_test_harness::capi::status::*;
+use ::etcd_client::capi::border::context::*;
+use ::etcd_client::capi::border::error::*;
+use ::etcd_client::capi::border::strings::*;
+use ::etcd_client::capi::client::config::*;
+use ::etcd_client::capi::client::monitoring::*;
+use ::etcd_client::capi::client::*;
+use ::etcd_client::capi::keys::options::*;
+use ::etcd_client::capi::keys::response::*;
+use ::etcd_client::capi::keys::*;
+use ::etcd_client::capi::status::*;
 use etcd_test_support::{Gate, Place, Reply, ScriptedServer, refused_endpoint};
 
 use crate::raw::{self, Owned, c, text};

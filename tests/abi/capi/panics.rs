@@ -6,14 +6,14 @@ use std::sync::{Mutex, mpsc};
 use std::thread;
 use std::time::Duration;
 
-use etcd_test_harness::capi::client::log::{ETCD_LOG_DEBUG, ETCD_LOG_ERROR, etcd_config_set_log};
-use etcd_test_harness::capi::keys::etcd_keys_get;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::faults::{Site, panic_once};
-use etcd_test_harness::{Client, Config, Failure, Watch};
+use etcd_client::capi::client::log::{ETCD_LOG_DEBUG, ETCD_LOG_ERROR, etcd_config_set_log};
+use etcd_client::capi::keys::etcd_keys_get;
+use etcd_client::capi::status::*;
+use etcd_client::testing::faults::{Site, panic_once};
 use etcd_test_support::{Reply, ScriptedServer, stage, wait_until};
 
 use crate::alone::{in_a_process_of_its_own, threads};
+use crate::harness::{Client, Config, Failure, Watch};
 use crate::raw::{self, told};
 
 /// Answers every keys request as if its key were there.

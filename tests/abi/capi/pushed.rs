@@ -4,11 +4,11 @@ use std::sync::{Arc, Barrier, Mutex};
 use std::thread;
 use std::time::Duration;
 
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Failure, Queue, Response, Told, Watch, Watcher};
+use etcd_client::capi::status::*;
 use etcd_test_support::{EtcdServer, Gate, refused_endpoint, wait_until};
 
 use crate::alone::{in_a_process_of_its_own, threads};
+use crate::harness::{Client, Failure, Queue, Response, Told, Watch, Watcher};
 
 type Events = Arc<Mutex<Vec<Result<Response, Failure>>>>;
 
@@ -258,7 +258,7 @@ fn a_callback_that_is_slow_slows_its_watch_and_loses_nothing() {
     let client = Client::of(&server.endpoint());
     let queue = Queue::default();
     let index = client.set("/w/start", "x").expect("set").index;
-    let watch = Watch { after_index: index, recursive: true, resync: true, ..Watch::default() };
+    let watch = Watch { after_index: index, recursive: true, resync: true };
     let watcher = client.watch("/w", &watch).expect("a watcher");
     let events = Events::default();
     let adding = events.clone();

@@ -5,12 +5,12 @@ use std::sync::Arc;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::capi::border::queue::*;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Future, Queue, Told};
+use etcd_client::capi::border::queue::*;
+use etcd_client::capi::status::*;
 use etcd_test_support::{Place, Reply, ScriptedServer, wait_until};
 
 use crate::alone::{descriptors, in_a_process_of_its_own, threads};
+use crate::harness::{Client, Config, Future, Queue, Told};
 
 const BODY: &str = r#"{"action":"get","node":{"key":"/a","value":"one"}}"#;
 
@@ -155,7 +155,7 @@ fn misuse_comes_back_as_a_negative_status() {
     let future = client.get_async("/a");
     // SAFETY: an object of another type; the callback is never called.
     let status = unsafe {
-        etcd_test_harness::capi::border::future::etcd_future_on_ready(
+        etcd_client::capi::border::future::etcd_future_on_ready(
             future.raw(),
             client.raw().cast(),
             None,

@@ -3,11 +3,11 @@
 use std::ffi::{CStr, CString, c_char};
 use std::ptr::{null, null_mut};
 
-use etcd_test_harness::capi::border::error::*;
-use etcd_test_harness::capi::client::config::*;
-use etcd_test_harness::capi::client::*;
-use etcd_test_harness::capi::keys::etcd_keys_get;
-use etcd_test_harness::capi::keys::response::*;
+use ::etcd_client::capi::border::error::*;
+use ::etcd_client::capi::client::config::*;
+use ::etcd_client::capi::client::*;
+use ::etcd_client::capi::keys::etcd_keys_get;
+use ::etcd_client::capi::keys::response::*;
 
 /// An object that is freed at the end.
 pub(crate) struct Owned<T> {

@@ -2,16 +2,16 @@
 
 use std::ptr::{null, null_mut};
 
-use etcd_test_harness::capi::border::strings::*;
-use etcd_test_harness::capi::client::config::*;
-use etcd_test_harness::capi::client::log::*;
-use etcd_test_harness::capi::client::tls::*;
-use etcd_test_harness::capi::client::*;
-use etcd_test_harness::capi::keys::options::*;
-use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config};
+use ::etcd_client::capi::border::strings::*;
+use ::etcd_client::capi::client::config::*;
+use ::etcd_client::capi::client::log::*;
+use ::etcd_client::capi::client::tls::*;
+use ::etcd_client::capi::client::*;
+use ::etcd_client::capi::keys::options::*;
+use ::etcd_client::capi::status::*;
 use etcd_test_support::Authority;
 
+use crate::harness::{Client, Config};
 use crate::raw::{self, Owned, c, text, told};
 
 /// URLs of endpoints that cannot work.
@@ -161,7 +161,7 @@ fn times_as_long_as_the_type_holds_are_taken() {
     unsafe { assert_eq!(etcd_config_add_endpoint(config.get(), c(&nobody.endpoint()).as_ptr()), ETCD_OK) };
     // SAFETY: the error is alive.
     let status = unsafe {
-        etcd_test_harness::capi::border::error::etcd_error_status(raw::error(&raw::client_of(&config), "/a").get())
+        ::etcd_client::capi::border::error::etcd_error_status(raw::error(&raw::client_of(&config), "/a").get())
     };
     assert_eq!(status, ETCD_ERR_CLUSTER, "and calls end as ever");
 }

@@ -5,12 +5,12 @@ use std::io::Write;
 use std::ptr;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::SeqCst};
 
-use etcd_test_harness::capi::client::log::{ETCD_LOG_DEBUG, etcd_config_set_log};
-use etcd_test_harness::{Client, Config};
+use etcd_client::capi::client::log::{ETCD_LOG_DEBUG, etcd_config_set_log};
 use etcd_test_support::tls_server::ANSWER;
 use etcd_test_support::{Reply, ScriptedServer};
 
 use crate::alone::in_a_process_of_its_own;
+use crate::harness::{Client, Config};
 
 static DELIVERED: AtomicUsize = AtomicUsize::new(0);
 

@@ -3,10 +3,10 @@
 use std::thread;
 use std::time::Duration;
 
-use etcd_test_harness::Config;
 use etcd_test_support::{EtcdServer, PrivateDir};
 
 use crate::alone::{allocated, in_a_process_of_its_own};
+use crate::harness::Config;
 
 #[test]
 fn memory_does_not_grow_with_the_database() {
@@ -25,7 +25,7 @@ fn memory_does_not_grow_with_the_database() {
             }
             peak = peak.max(allocated());
         };
-        client.maintenance().snapshot(&server.endpoint(), &directory.path().join("a.db"), progress).expect("saved");
+        client.snapshot(&server.endpoint(), &directory.path().join("a.db"), progress).expect("saved");
         assert!(peak < before + (20 << 20), "{before} bytes grew to {peak}");
     });
 }

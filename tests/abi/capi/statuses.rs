@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use etcd_test_harness::capi::status::{etcd_status_name, etcd_status_text};
+use etcd_client::capi::status::{etcd_status_name, etcd_status_text};
 use etcd_test_support::stage;
 
 use crate::raw::text;

@@ -3,16 +3,17 @@
 use std::ffi::{CStr, c_char};
 use std::ptr::{null, null_mut};
 
-use etcd_test_harness::capi::border::error::etcd_error;
-use etcd_test_harness::capi::border::strings::*;
-use etcd_test_harness::capi::client::config::*;
-use etcd_test_harness::capi::client::monitoring::*;
-use etcd_test_harness::capi::client::*;
-use etcd_test_harness::capi::keys::options::*;
-use etcd_test_harness::capi::keys::*;
-use etcd_test_harness::capi::status::*;
+use ::etcd_client::capi::border::error::etcd_error;
+use ::etcd_client::capi::border::strings::*;
+use ::etcd_client::capi::client::config::*;
+use ::etcd_client::capi::client::monitoring::*;
+use ::etcd_client::capi::client::*;
+use ::etcd_client::capi::keys::options::*;
+use ::etcd_client::capi::keys::*;
+use ::etcd_client::capi::status::*;
 use etcd_test_support::{Reply, ScriptedServer};
 
+use crate::harness;
 use crate::raw::{self, Owned, Told, c, told};
 
 const STRLEN: usize = usize::MAX;
@@ -215,4 +216,12 @@ fn out_parameters_that_are_needed_are_asked_for_by_name() {
         assert_refused(&told, name, "is NULL");
     }
     assert_eq!(server.connections(), 0);
+}
+
+#[test]
+fn a_nul_in_the_cause_of_an_error_does_not_end_the_text() {
+    let body = r#"{"errorCode":101,"message":"Compare failed","cause":"[a != one\u0000]","index":7}"#;
+    let server = ScriptedServer::always(Reply::etcd(412, 7, body));
+    let failure = harness::Client::over_v2(&server.endpoint()).set("/k", "v").expect_err("refused");
+    assert_eq!(failure.api_cause.as_deref(), Some("[a != one\u{fffd}]"));
 }

@@ -4,15 +4,15 @@ use std::io::{Read, Write};
 use std::os::unix::net::UnixListener;
 use std::sync::Arc;
 
-use etcd_test_harness::Config;
-use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V2;
-use etcd_test_harness::capi::status::*;
+use etcd_client::capi::client::config::ETCD_PROTOCOL_V2;
+use etcd_client::capi::status::*;
 use etcd_test_support::certificates::LOCAL_NAMES;
 use etcd_test_support::tls_server::{ANSWER, answer_all};
 use etcd_test_support::{Authority, PrivateDir, RawServer};
 use rustls::{ServerConnection, StreamOwned};
 
 use crate::alone::{in_a_process_of_its_own, threads};
+use crate::harness::Config;
 
 #[test]
 fn a_tls_connection_that_breaks_under_a_write_raises_no_sigpipe() {

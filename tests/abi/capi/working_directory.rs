@@ -2,13 +2,13 @@
 
 use std::os::unix::net::UnixListener;
 
-use etcd_test_harness::Config;
-use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V2;
+use etcd_client::capi::client::config::ETCD_PROTOCOL_V2;
 use etcd_test_support::certificates::LOCAL_NAMES;
 use etcd_test_support::tls_server::answer_all;
 use etcd_test_support::{Authority, PrivateDir, RawServer, TlsFiles, wait_until};
 
 use crate::alone::in_a_process_of_its_own;
+use crate::harness::Config;
 
 #[test]
 fn certificates_are_renewed_after_a_change_of_directory() {
