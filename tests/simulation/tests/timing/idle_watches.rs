@@ -2,8 +2,10 @@
 
 use etcd_client::keys::{WatchOptions, Watcher};
 use etcd_client::kv::Txn;
-use etcd_client::{ApiCode, Client, ErrorKind};
+use etcd_client::testing::with_skip_and_linger;
+use etcd_client::{ApiCode, Client, Error, ErrorKind};
 use etcd_test_simulation::machine::now;
+use etcd_test_simulation::network::{self, Condition};
 use etcd_test_simulation::world::{Setup, World, simulate, sleep};
 
 use crate::fixture::*;
@@ -15,13 +17,26 @@ fn after(after_index: u64) -> WatchOptions {
     WatchOptions::new().after_index(after_index).recursive(true)
 }
 
+fn lingering(after_index: u64) -> WatchOptions {
+    with_skip_and_linger(after(after_index), 0, Some(ms(60_000)))
+}
+
+fn first_key(client: &Client, watch: &WatchOptions) -> String {
+    next_key(&mut client.keys().watch_with("/d", watch).expect("a watcher"))
+}
+
+fn first_failure(client: &Client, key: &str, watch: &WatchOptions, within_ms: u64) -> Error {
+    let mut watcher = client.keys().watch_with(key, watch).expect("a watcher");
+    watcher.next().timeout(ms(within_ms)).wait().expect_err("a failure")
+}
+
 fn next_key(watcher: &mut Watcher) -> String {
     key_of(&watcher.next().timeout(ms(5000)).wait().expect("an event"))
 }
 
-fn put_together(client: &Client, keys: &[&str]) {
+fn put_together(client: &Client, keys: &[&str]) -> u64 {
     let transaction = keys.iter().fold(Txn::new(), |transaction, key| transaction.put(*key, "v"));
-    client.kv().commit(&transaction).wait().expect("a commit");
+    client.kv().commit(&transaction).wait().expect("a commit").header.revision as u64
 }
 
 fn wait_in_vain(client: &Client, key: &str, watch: &WatchOptions) -> Watcher {
@@ -115,6 +130,84 @@ fn a_watch_is_not_taken_over_for_another_user() {
 }
 
 #[test]
+fn a_watcher_goes_on_inside_a_transaction_with_or_without_the_former_watch() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        let before = put_together(&client, &["/d/a", "/d/b", "/d/c"]) - 1;
+        put_together(&client, &["/d/d", "/d/e"]);
+        let after_skipping = |skip| first_key(&client, &with_skip_and_linger(after(before), skip, None));
+        assert_eq!([0, 1, 2].map(after_skipping), ["/d/a", "/d/b", "/d/c"]);
+        assert_eq!(watches_created(world), 1);
+        assert_eq!([2, 3, 4].map(after_skipping), ["/d/c", "/d/d", "/d/d"]);
+    });
+}
+
+#[test]
+fn a_lingering_watch_keeps_its_progress_through_a_compaction_and_an_outage() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        wait_in_vain(&client, "/k", &lingering(FIRST));
+        change(world, &["/x", "/y", "/z"]);
+        sleep(ms(20_000));
+        compact(world, 5);
+        let away = Condition::Partition(vec![CLIENT]).impose();
+        network::reset_connections(CLIENT);
+        assert_eq!(first_failure(&client, "/k", &lingering(FIRST), 60_000).kind(), ErrorKind::Cluster);
+        away.lift();
+        sleep(ms(120_000));
+        let written = write(world, "new");
+        assert_eq!(read_one(&client, "/k", FIRST), written);
+    });
+}
+
+#[test]
+fn the_next_watcher_learns_once_of_a_restore_that_the_lingering_watch_has_noticed() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        let copied_at = now();
+        sleep(ms(100));
+        let written = write(world, "lost");
+        wait_in_vain(&client, "/k", &lingering(written));
+        restore(world, copied_at, &[]);
+        sleep(ms(20_000));
+        assert_eq!(first_failure(&client, "/k", &lingering(written), 1000).kind(), ErrorKind::InvalidResponse);
+        wait_in_vain(&client, "/k", &lingering(written));
+    });
+}
+
+#[test]
+fn a_watch_that_was_left_behind_pauses_but_keeps_the_rest_of_a_transaction() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        let both = put_together(&client, &["/d/a", "/d/b"]);
+        change(world, &["/d/c", "/d/d", "/d/e"]);
+        let keys = [both - 1, both, both + 2].map(|index| first_key(&client, &lingering(index)));
+        assert_eq!(keys, ["/d/a", "/d/c", "/d/e"]);
+        compact(world, (both + 3) as i64);
+        let skipping_one = with_skip_and_linger(after(both - 1), 1, Some(ms(60_000)));
+        assert_eq!(first_key(&client, &skipping_one), "/d/b");
+        let gap = first_failure(&client, "/d", &lingering(both + 1), 5000);
+        assert_eq!(gap.api_code(), Some(ApiCode::EVENT_INDEX_CLEARED));
+    });
+}
+
+#[test]
+fn a_watcher_that_lingers_pauses_after_a_wait_in_vain_and_misses_nothing() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        let mut watcher = wait_in_vain(&client, "/d", &with_skip_and_linger(after(0), 0, Some(ms(1000))));
+        change(world, &["/d/a"]);
+        let with_watch = open_connections();
+        sleep(ms(3000));
+        assert_eq!(open_connections(), with_watch - 1);
+        change(world, &["/d/b"]);
+        assert_eq!([(); 2].map(|()| next_key(&mut watcher)), ["/d/a", "/d/b"]);
+        sleep(ms(3000));
+        assert_eq!(open_connections(), with_watch);
+    });
+}
+
+#[test]
 fn an_unread_watcher_loses_its_buffer_only_beyond_the_limit_and_then_reports_its_gap() {
     for (others, keeps_buffer) in [(MAX_IDLE, true), (MAX_IDLE + 1, false)] {
         on_cluster(move |world| {
@@ -149,6 +242,18 @@ fn a_watcher_that_was_never_read_pauses_beyond_the_limit() {
             );
         });
     }
+}
+
+#[test]
+fn a_watcher_from_now_leaves_the_former_watch_behind() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        let after_index = write(world, "old");
+        drop(wait_in_vain(&client, "/k", &lingering(after_index)));
+        drop(wait_in_vain(&client, "/k", &after(0)));
+        sleep(ms(3000));
+        assert_eq!(open_connections(), 0);
+    });
 }
 
 #[test]
