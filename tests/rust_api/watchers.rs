@@ -31,7 +31,7 @@ fn a_dropped_next_loses_no_batch() {
         client.kv().put("key", &value).wait().unwrap();
         // In the other rounds, the drop races with the event.
         if round % 2 == 0 {
-            wait_until("the call has its batch", || format!("{waiting:?}").contains("is_ready: true"));
+            wait_until("the call has its batch", || waiting.is_ready());
         }
         drop(waiting);
         let batch = watcher.next().timeout(PATIENCE).wait().unwrap();

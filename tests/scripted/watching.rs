@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use etcd_client::keys::{Response, WatchOptions, Watcher};
-use etcd_client::{Client, Error, Pending};
+use etcd_client::{Client, Error, Output, Pending};
 use etcd_test_clients::config_over_v2;
 use etcd_test_support::{Reply, Request, wait_until};
 
@@ -112,8 +112,8 @@ pub(crate) fn failures_for(watcher: &mut Watcher, time: Duration, each: Duration
     failures
 }
 
-/// Waits until a call has ended, and leaves its result untaken. A poll would take it, so this reads the debug form.
-pub(crate) fn ready<T>(pending: Pending<T>) -> Pending<T> {
-    wait_until("the call has ended", || format!("{pending:?}").contains("is_ready: true"));
+/// Waits until a call has ended, and leaves its result untaken.
+pub(crate) fn ready<T: Output>(pending: Pending<T>) -> Pending<T> {
+    wait_until("the call has ended", || pending.is_ready());
     pending
 }

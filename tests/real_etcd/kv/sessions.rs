@@ -7,7 +7,7 @@ use etcd_client::{Client, Context, ErrorKind};
 use etcd_test_clients::ms;
 use etcd_test_support::{EtcdCluster, GrpcProxy, holds_unless_stalled, wait_until};
 
-use crate::kv::store::{Store, client_as, client_of, config_at, has_ended, not_applied, v3_only, with_lease};
+use crate::kv::store::{Store, client_as, client_of, config_at, not_applied, v3_only, with_lease};
 
 /// For a session that must survive its TTL. A renewal then has 1.7 seconds, and 0.7 at a second member.
 const TTL: Duration = Duration::from_secs(3);
@@ -85,7 +85,7 @@ fn closing_the_client_revokes_live_dropped_and_untaken_sessions() {
     drop(holding(&store, "dropped"));
     let (live, untaken) = (holding(&store, "live"), store.client.session(Duration::ZERO).start());
     let context = live.context();
-    wait_until("the third session", || has_ended(&untaken));
+    wait_until("the third session", || untaken.is_ready());
     assert_eq!(store.oracle.leases().len(), 3);
     store.client.close(Duration::ZERO).expect("closed");
     assert_eq!((store.oracle.leases(), context.ended()), (vec![], Some(ErrorKind::Canceled)));
@@ -97,7 +97,7 @@ fn closing_the_client_revokes_live_dropped_and_untaken_sessions() {
 fn a_session_that_nobody_takes_is_revoked() {
     let store = Store::empty();
     let untaken = store.client.session(Duration::from_secs(600)).start();
-    wait_until("the session", || has_ended(&untaken));
+    wait_until("the session", || untaken.is_ready());
     drop(untaken);
     wait_until("the revocation", || store.oracle.leases().is_empty());
 }

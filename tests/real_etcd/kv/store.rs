@@ -6,7 +6,7 @@ use std::thread;
 use std::time::Duration;
 
 use etcd_client::kv::{GetOptions, Kv, PutOptions, Txn};
-use etcd_client::{ApiCode, Client, Config, Error, ErrorKind, Outcome, Pending, Result};
+use etcd_client::{ApiCode, Client, Config, Error, ErrorKind, Outcome, Output, Pending, Result};
 use etcd_test_clients::{PATIENT, ms};
 use etcd_test_support::oracle::V3Store;
 use etcd_test_support::{EtcdServer, EtcdServerBuilder};
@@ -96,16 +96,11 @@ pub(super) fn puts(count: usize) -> Txn {
     (0..count).fold(Txn::new(), |txn, number| txn.put(number.to_string(), "new"))
 }
 
-/// Asks the debug form, because a poll would take the result of a call that has ended.
-pub(super) fn has_ended<T>(call: &Pending<T>) -> bool {
-    format!("{call:?}").contains("is_ready: true")
-}
-
 /// Nothing can show that a call will not end, so this gives it some time to do so.
 #[track_caller]
-pub(super) fn assert_waits<T>(call: &Pending<T>, time: Duration) {
+pub(super) fn assert_waits<T: Output>(call: &Pending<T>, time: Duration) {
     thread::sleep(time);
-    assert!(!has_ended(call), "the call has ended");
+    assert!(!call.is_ready(), "the call has ended");
 }
 
 /// A failure of that kind, which changed nothing.

@@ -11,7 +11,7 @@ use serde_json::json;
 use super::lease::LONG_TTL;
 use super::mutex::{NAME_IN_BASE64, Queue};
 use crate::kv::auth;
-use crate::kv::store::{assert_waits, client_as, client_of, has_ended};
+use crate::kv::store::{assert_waits, client_as, client_of};
 
 impl Queue {
     fn observe(&self, known_revision: i64) -> KeyValue {
@@ -69,7 +69,7 @@ fn election_on_session_restart() {
     old.detach().expect("detached");
     let resumed = client_of(&queue.server).resume_session(lease).wait().expect("a session");
     let again = resumed.lock_with("name", &LockOptions::new().value("b")).wait().expect("still the leader");
-    assert_eq!((again.revision(), queue.observe(0).value_text(), has_ended(&waiting)), (lock.revision(), "b", false));
+    assert_eq!((again.revision(), queue.observe(0).value_text(), waiting.is_ready()), (lock.revision(), "b", false));
 }
 
 #[test]

@@ -12,7 +12,7 @@ use etcd_test_support::{EtcdServer, wait_until};
 use serde_json::json;
 
 use super::lease::session;
-use crate::kv::store::{assert_waits, client_of, has_ended, not_applied, v3_only};
+use crate::kv::store::{assert_waits, client_of, not_applied, v3_only};
 
 /// "name", as the JSON gateway takes it.
 pub(super) const NAME_IN_BASE64: &str = "bmFtZQ==";
@@ -55,7 +55,7 @@ fn mutex_lock_single_node() {
     let (_sessions, mut waiters): (Vec<_>, VecDeque<_>) = (0..5).map(|_| queue.join("")).unzip();
     while let Some(acquiring) = waiters.pop_front() {
         let lock = acquiring.wait().expect("the lock");
-        assert!(!waiters.iter().any(has_ended));
+        assert!(!waiters.iter().any(|waiter| waiter.is_ready()));
         lock.release().wait().expect("release");
     }
 }

@@ -8,7 +8,7 @@ use etcd_test_clients::ms;
 use etcd_test_support::wait_until;
 
 use super::{ready, text};
-use crate::kv::store::{Store, has_ended, not_applied};
+use crate::kv::store::{Store, not_applied};
 
 #[test]
 fn an_ended_context_and_an_untaken_future_lose_no_batch() {
@@ -20,17 +20,17 @@ fn an_ended_context_and_an_untaken_future_lose_no_batch() {
     let context = Context::new();
     let cancelled = watcher.next().context(&context).start();
     context.cancel();
-    wait_until("the cancelled call ends", || has_ended(&cancelled));
+    wait_until("the cancelled call ends", || cancelled.is_ready());
     let untaken = watcher.next().start();
     not_applied(cancelled.wait(), ErrorKind::Canceled);
     store.oracle.put("k", "1");
-    wait_until("the batch arrives", || has_ended(&untaken));
+    wait_until("the batch arrives", || untaken.is_ready());
     drop(untaken);
     not_applied(watcher.next().timeout(Duration::ZERO).wait(), ErrorKind::DeadlineExceeded);
     assert_eq!(watcher.revision(), Some(store.base));
 
     let first = watcher.next().start();
-    wait_until("the batch arrives", || has_ended(&first));
+    wait_until("the batch arrives", || first.is_ready());
     store.oracle.put("k", "2");
     let second = watcher.next().start();
     assert_eq!([first, second].map(|future| text(&future.wait().expect("a batch").events)), ["k=1", "k=2"]);
