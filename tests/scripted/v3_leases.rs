@@ -10,7 +10,7 @@ use etcd_client::testing::messages::{
     KeyValue, LeaseGrantRequest, LeaseKeepAliveResponse, LeaseRevokeRequest, PutResponse, ResponseHeader, ResponseOp,
     TxnResponse,
 };
-use etcd_client::{Client, Error, ErrorKind, Outcome};
+use etcd_client::{ApiCode, Client, Error, ErrorKind, Outcome};
 use etcd_test_clients::ms;
 use etcd_test_support::{GrpcReply, ScriptedGrpc, wait_until};
 use prost::Message;
@@ -70,6 +70,7 @@ fn a_write_that_met_a_full_store_may_be_there_and_keeps_its_lease() {
         is_full.store(false, Relaxed);
         let failure = write(&client).expect_err(name);
         assert_eq!(failure.outcome(), Outcome::NotApplied, "{name}: {failure:?}");
+        assert_eq!(failure.api_code(), Some(ApiCode::INVALID_FORM), "{name}: {failure:?}");
         wait_until("a lease is given back", || client.keys().get("/k").wait().is_ok() && !revoked(&server).is_empty());
         assert_eq!(revoked(&server), granted(&server)[1..], "{name}");
         assert_eq!((writes(&server), writes(&next)), (2, 0), "{name}");

@@ -263,7 +263,7 @@ fn a_request_is_smaller_than_in_v2() {
     let (_server, v3) = start();
     v3.keys().set("/large", "x".repeat(1 << 20)).wait().expect("a megabyte");
     let error = v3.keys().set("/large", "x".repeat(2 << 20)).wait().expect_err("two megabytes");
-    assert_eq!(error.kind(), ErrorKind::Api);
+    assert_eq!((error.kind(), error.api_code()), (ErrorKind::Api, Some(ApiCode::INVALID_FORM)));
     assert!(error.to_string().contains("--max-request-bytes"), "{error}");
 }
 
