@@ -9,11 +9,12 @@ options_of() { "$ETCDC" help "$@" | grep -oP '^  (-[a-z], | {4})--[a-z0-9-]+' | 
 # Lines of "TYPED|CANDIDATES".
 {
     echo "etcdc -|$(options_of)"
-    for command in $("$ETCDC" --help | sed -nE '/^Commands:/,/^$/s/^  ([a-z]+) .*/\1/p' | grep -vxE 'ctl|help'); do
+    for command in $("$ETCDC" --help | sed -nE '/^Commands:/,/^$/s/^  ([a-z][a-z0-9-]*) .*/\1/p' | grep -vxE 'ctl|help'); do
         echo "etcdc $command -|$(options_of "$command")"
     done
     cat <<'END'
 etcdc m|members migrate mk
+etcdc se|serve-v2 set
 etcdc -vv --json wa|watch
 etcdc --endpoints http://127.0.0.1:1,http://127.0.0.1:2 wa|watch
 etcdc --endpoints=http://127.0.0.1:1 --timeout=1 watch --co|--count

@@ -17,6 +17,7 @@ PAGE = Path(sys.argv[1])
 URLS = {"v2": sys.argv[2], "v3": sys.argv[3]}
 REFUSING, SILENT = refusing(), silent()
 SOURCE, DESTINATION = "migrate, by the source", "migrate, by the destination"
+SERVING = "serving the v2 API"
 # The path /etcdserverpb.Cluster/MemberList, in the Huffman code of HTTP/2.
 MEMBER_LIST = bytes.fromhex("60a924882d9dcb6571af7a8b5092d8c682d3196cce6427")
 
@@ -36,13 +37,13 @@ class Case:
 def documented() -> set[tuple[str, str, int]]:
     section = PAGE.read_text().split(".Sh EXIT STATUS")[1].split("\n.Sh ")[0]
     cells = set()
-    for row, usual, over_v3 in re.findall(r"^\.It ([a-z, ]+) Ta ([\d ]+)(?:; over v3 also ([\d ]+))?$", section, re.MULTILINE):
-        protocols = ["both"] if row.startswith("migrate") else URLS
+    for row, usual, over_v3 in re.findall(r"^\.It ([a-z][a-z0-9, -]*) Ta ([\d ]+)(?:; over v3 also ([\d ]+))?$", section, re.MULTILINE):
+        protocols = ["both"] if row.startswith(("migrate", "serve-v2")) else URLS
         cells |= {(row, protocol, int(code)) for protocol in protocols for code in usual.split()}
         cells |= {(row, "v3", int(code)) for code in over_v3.split()}
     explained = {int(code) for code in re.findall(r"^\.It (\d+)$", section, re.MULTILINE)}
     assert explained == {code for _, _, code in cells}, "the table and the list of the page have different codes"
-    commands = set(re.findall(r"^\.It Cm ([a-z]+)", PAGE.read_text(), re.MULTILINE)) - {"ctl"}
+    commands = set(re.findall(r"^\.It Cm ([a-z0-9-]+)", PAGE.read_text(), re.MULTILINE)) - {"ctl"}
     assert commands == {row.split(",")[0] for row, _, _ in cells}, "the table does not have the commands of the page"
     return cells
 
@@ -55,7 +56,18 @@ def open_output(code: int) -> int:
     return writer
 
 
+def problem_of_stopping(case: Case) -> str:
+    """For the gateway, which runs until it gets a signal."""
+    with subprocess.Popen([os.environ["ETCDC"], *shlex.split(case.line)], stderr=subprocess.PIPE, text=True) as gateway:
+        printed = gateway.stderr.readline()
+        gateway.terminate()
+        code = gateway.wait(60)
+    return "" if code == case.code and case.says in printed else f"etcdc {case.line}: got {code} after SIGTERM: {printed}"
+
+
 def problem_of(case: Case) -> str:
+    if case.says == SERVING:
+        return problem_of_stopping(case)
     output = open_output(case.code) if case.code in (10, 141) else None
     ran = subprocess.run(
         [os.environ["ETCDC"], "--timeout", "30", *shlex.split(case.line)],
@@ -159,6 +171,15 @@ def cases_of_migration() -> list[Case]:
     ]
 
 
+def cases_of_the_gateway() -> list[Case]:
+    line = f"serve-v2 --endpoints {URLS['v3']} --listen"
+    return [
+        Case("serve-v2", "both", 0, f"{line} 127.0.0.1:0", SERVING),
+        Case("serve-v2", "both", 2, f"{line} 127.0.0.1:0 --user root", "--guest", password="right"),
+        Case("serve-v2", "both", 10, f"{line} {SILENT.removeprefix('http://')}", "cannot listen"),
+    ]
+
+
 def cases_of_a_missing_member() -> list[Case]:
     for protocol in URLS:
         login = "--user root:right" if protocol == "v3" else ""
@@ -182,11 +203,15 @@ def cases_of_logins() -> list[Case]:
     ]
 
 
+def first_cases() -> list[Case]:
+    return cases_of_migration() + cases_of_keys("v2") + cases_of_keys("v3") + cases_of_the_gateway()
+
+
 def main() -> None:
     cells = documented()
     covered, problems = set(), []
     # Each stage changes the servers for good.
-    for stage in lambda: cases_of_migration() + cases_of_keys("v2") + cases_of_keys("v3"), cases_of_logins, cases_of_a_missing_member:
+    for stage in first_cases, cases_of_logins, cases_of_a_missing_member:
         cases = stage()
         covered |= {(case.row, case.protocol, case.code) for case in cases}
         with ThreadPoolExecutor(8) as pool:

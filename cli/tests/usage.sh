@@ -62,6 +62,11 @@ done
 wrong "is empty; the root is /" set "" value
 wrong "a value is required for '--endpoints" get /a --endpoints ""
 wrong "That setting is from --endpoints." get /a --endpoints ftp://127.0.0.1:1
+wrong "expected HOST:PORT" serve-v2 --listen 4001
+wrong "serve-v2 always uses v3" serve-v2 --listen 127.0.0.1:0 --protocol v2
+for url in gateway:4001 ftp://gateway http://name:word@gateway; do
+    wrong "expected a URL without a login" serve-v2 --listen 127.0.0.1:0 --advertise $url
+done
 wrong "--key belongs to a --cert" get /a --key /nowhere
 etcdc get /a --cacert /nowhere/ca.pem; expect_code 2; expect_err_has "/nowhere/ca.pem: No such file"
 
@@ -80,6 +85,7 @@ done
 ! grep -E '.{81}' <<<"$help" || fail "the help is wider than 80 columns"
 etcdc help; expect_code 0; expect_out "$help"
 etcdc help ctl put; expect_code 0; expect_out_has "put KEY"
+etcdc help serve-v2; expect_code 0; expect_out_has "127.0.0.1:4001]"
 etcdc -h; expect_code 0; expect_out "$help"
 etcdc --version; expect_code 0; expect_out "etcdc $("$(dirname "$0")/../../packaging/version")"
 
@@ -87,7 +93,7 @@ etcdc --version; expect_code 0; expect_out "etcdc $("$(dirname "$0")/../../packa
 [[ $(<"$page") == *"$("$ETCDC" generate manual-options)"* ]] || fail "its options are not those of docs/man/etcdc.1"
 [ "$(sed -n '/^Exit codes/,$s/^ *\([0-9]*\)  .*/\1/p' <<<"$help")" = "$(sed -n 's/^\.It \([0-9]*\)$/\1/p' "$page")" ] ||
     fail "its exit codes are not those of docs/man/etcdc.1"
-[ "$(sed -nE 's/^  ([a-z]+) .*/\1/p' <<<"$help" | sort)" = "$(sed -nE 's/^\.It Cm ([a-z]+).*/\1/p' "$page" | sort)" ] ||
+[ "$(sed -nE 's/^  ([a-z][a-z0-9-]*) .*/\1/p' <<<"$help" | sort)" = "$(sed -nE 's/^\.It Cm ([a-z0-9-]+).*/\1/p' "$page" | sort)" ] ||
     fail "its commands are not those of docs/man/etcdc.1"
 if command -v mandoc >/dev/null; then
     out=$(mandoc -T lint -W style "$page") || { code=$?; fail "mandoc complains about docs/man/etcdc.1"; }
