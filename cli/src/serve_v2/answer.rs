@@ -15,6 +15,9 @@ const INDEX: HeaderName = HeaderName::from_static("x-etcd-index");
 const CLUSTER_ID: HeaderName = HeaderName::from_static("x-etcd-cluster-id");
 const JSON: &str = "application/json";
 
+/// A status of gRPC.
+const INVALID_ARGUMENT: u32 = 3;
+
 pub type Answer = Response<Either<Full<Bytes>, StreamBody<Frames>>>;
 
 /// The body of a poll. An error cuts the connection.
@@ -127,6 +130,10 @@ impl From<Error> for Refusal {
                 index: error.api_index().unwrap_or_default(),
                 ..Refusal::new(code, error.api_cause().unwrap_or_default())
             },
+            // No other gateway would do better, as with a key that is too deep.
+            (ErrorKind::Api, None) if error.grpc_code() == Some(INVALID_ARGUMENT) => {
+                Refusal::new(ApiCode::INVALID_FIELD, cause())
+            }
             _ => Refusal::unavailable(cause()),
         }
     }
