@@ -125,7 +125,7 @@ async fn refuse(mut stream: TcpStream, _turn: OwnedSemaphorePermit) {
 
 fn protocol() -> http1::Builder {
     let mut protocol = http1::Builder::new();
-    protocol.timer(TokioTimer::new()).header_read_timeout(HEAD_TIMEOUT).max_buf_size(MAX_HEAD_BYTES);
+    protocol.timer(TokioTimer::new()).header_read_timeout(HEAD_TIMEOUT).max_header_size(MAX_HEAD_BYTES);
     // cetcd and nginx-upsync find X-Etcd-Index only in this spelling.
     protocol.title_case_headers(true);
     protocol
