@@ -42,11 +42,9 @@ fn txn_nested() {
 #[test]
 fn txn_panics() {
     let store = Store::empty();
-    invalid(store.kv().commit(&puts(1).when(Compare::value("a", Relation::Equal, ""))).wait(), "Compare::value");
-    invalid(
-        store.kv().commit(&Txn::new().otherwise().when(Compare::value("a", Relation::Equal, ""))).wait(),
-        "Compare::value",
-    );
+    for too_late in [puts(1), Txn::new().otherwise()] {
+        invalid(store.kv().commit(&too_late.when(Compare::value("a", Relation::Equal, ""))).wait(), "Txn::when");
+    }
     invalid(store.kv().commit(&puts(1).otherwise().otherwise()).wait(), "Txn::otherwise");
     assert_eq!(store.content(), "");
 }
