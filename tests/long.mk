@@ -10,9 +10,9 @@ HISTORIES = $(call CARGO_TEST,$(call RUST_SUITES,histories),$1)
 # In the long tier, each load lasts $1 seconds, and $2 tests run at once.
 LOADS = $(if $(IS_LONG),ETCD_FAULT_SECONDS=$${ETCD_FAULT_SECONDS:-$1} RUST_TEST_THREADS=$2,$(THREADS))
 # With their long tier, these histories each have a target of their own.
-OTHER_HISTORIES := proxies:: $(if $(IS_LONG),upgrade:: counter:: kv_watch:: locks::long::,long::)
+OTHER_HISTORIES := proxies:: gateway:: $(if $(IS_LONG),upgrade:: counter:: kv_watch:: locks::long::,long::)
 
-.PHONY: faults test-proxies test-deployments differential valgrind test-mixed-clusters
+.PHONY: faults test-proxies test-gateway test-deployments differential valgrind test-mixed-clusters
 faults: ## develop: Break real clusters under load (20 minutes, as root)
 	$(call LOADS,60,$$(nproc)) $(call CARGO_TEST,$(call RUST_SUITES,histories recovery),$(addprefix --skip ,$(OTHER_HISTORIES)))
 	$(if $(IS_LONG),ETCD_FAULT_ONLY=member $(call CARGO_TEST,$(call RUST_SUITES,recovery)))
@@ -20,6 +20,18 @@ faults: ## develop: Break real clusters under load (20 minutes, as root)
 test-proxies:
 	@scripts/newest-etcd >/dev/null
 	$(call LOADS,30,2) $(call HISTORIES,proxies:: $(SKIP_LONG))
+
+# The catalogue's tests of the store and of /v2/keys. The others use scripted servers, or /v2/members and /v2/auth, which the gateway lacks.
+GATEWAY_CATALOGUE := store:: store_watch:: server_kv:: server_parse:: server_http:: integration::
+# The history ends at a compaction, not after 1000 events.
+GATEWAY_CATALOGUE += --skip store_watch::event_queue --skip store_watch::event_index_history_cleared
+# A TTL of more than 200 years is refused, where v2 makes the key permanent.
+GATEWAY_CATALOGUE += --skip store::min_expire_time
+THROUGH_GATEWAY = $(ON_NEWEST_ETCD) ETCD_TEST_GATEWAY="$(DEBUG_STAGE)/bin/etcdc"
+
+test-gateway: etcdc-debug
+	$(THROUGH_GATEWAY) $(THREADS) $(call CARGO_TEST,$(call RUST_SUITES,catalogue),$(GATEWAY_CATALOGUE))
+	$(THROUGH_GATEWAY) $(call LOADS,120,1) $(call HISTORIES,gateway:: $(SKIP_LONG))
 
 test-deployments: $(TIER_STAGED)
 	$(ON_NEWEST_ETCD) ETCD_TEST_STAGE="$(TIER_STAGE)" $(THREADS) \

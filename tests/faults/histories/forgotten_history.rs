@@ -3,13 +3,13 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 
-use etcd_client::Client;
 use etcd_test_checker::watch_events::{Seen, Watched};
 use etcd_test_clients::config;
 use etcd_test_support::{Laboratory, Node, wait_until};
 
 use crate::faults::{Progress, StopWhenDropped};
 use crate::laboratory::laboratory;
+use crate::load_client::LoadClient;
 use crate::schedule::Lasts;
 use crate::settings::REQUEST_TIMEOUT;
 use crate::watch_check::{Seeing, assert_seen, start_of_watches};
@@ -20,8 +20,8 @@ const WRITERS: usize = 3;
 const FORGOTTEN: usize = 1100;
 const DIR: &str = "/forgotten";
 
-fn client(endpoints: &[String]) -> Client {
-    Client::new(config(endpoints).request_timeout(REQUEST_TIMEOUT)).expect("a client")
+fn client(endpoints: &[String]) -> LoadClient {
+    LoadClient::new(config(endpoints).request_timeout(REQUEST_TIMEOUT))
 }
 
 /// Watchers that know the first member alone, and writers that know the others.

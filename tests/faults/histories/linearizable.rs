@@ -5,7 +5,7 @@ use std::sync::atomic::AtomicBool;
 use std::thread;
 use std::time::Instant;
 
-use etcd_client::{Client, Config, Protocol};
+use etcd_client::{Config, Protocol};
 use etcd_test_checker::in_order_queue::{self, Create, Entry};
 use etcd_test_checker::{Answer, Call, Clock, History, linearizability};
 use etcd_test_support::Laboratory;
@@ -53,7 +53,7 @@ fn run(
 }
 
 /// The same while `faults` runs.
-pub(crate) fn during(client: &Client, workload: &Workload, dir: &str, faults: impl FnOnce(&Progress)) -> Run {
+pub(crate) fn during(client: &LoadClient, workload: &Workload, dir: &str, faults: impl FnOnce(&Progress)) -> Run {
     let (stop, clock, queue) = (AtomicBool::new(false), Clock::start(), format!("{dir}/queue"));
     thread::scope(|scope| {
         let (stop, queue) = (&stop, &queue);

@@ -3,11 +3,12 @@
 use std::ops::Deref;
 use std::sync::{Arc, Mutex};
 
-use etcd_client::{CallInfo, Client, Config, Error};
+use etcd_client::{CallInfo, Client, Config, Error, Outcome};
 
 pub(crate) struct LoadClient {
     client: Client,
     last_answered: Arc<Mutex<Option<String>>>,
+    judge: Box<dyn Fn(&Error) -> Outcome + Send + Sync>,
 }
 
 impl LoadClient {
@@ -24,7 +25,17 @@ impl LoadClient {
                 }
             }
         });
-        LoadClient { client: Client::new(config).expect("a client"), last_answered }
+        LoadClient { client: Client::new(config).expect("a client"), last_answered, judge: Box::new(Error::outcome) }
+    }
+
+    /// For servers that tell more about a failed write than the client can rely on.
+    pub(crate) fn judging_by(self, judge: impl Fn(&Error) -> Outcome + Send + Sync + 'static) -> LoadClient {
+        LoadClient { judge: Box::new(judge), ..self }
+    }
+
+    /// What the history records of a call that has failed.
+    pub(crate) fn outcome_of(&self, error: &Error) -> Outcome {
+        (self.judge)(error)
     }
 
     /// The endpoint of the last call that has succeeded. The list of endpoints does not tell, because a failover keeps its order.

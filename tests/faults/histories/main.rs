@@ -9,6 +9,7 @@ mod client_log;
 mod counter;
 mod faults;
 mod forgotten_history;
+mod gateway;
 mod kv;
 mod kv_watch;
 mod laboratory;

@@ -8,8 +8,10 @@ use etcd_test_checker::Clock;
 use etcd_test_checker::in_order_queue::{Create, Entry, Outcome};
 use etcd_test_clients::text;
 
+use crate::load_client::LoadClient;
+
 /// One thread's creates, until it is told to stop.
-pub(crate) fn create(client: &Client, dir: &str, thread: usize, clock: Clock, stop: &AtomicBool) -> Vec<Create> {
+pub(crate) fn create(client: &LoadClient, dir: &str, thread: usize, clock: Clock, stop: &AtomicBool) -> Vec<Create> {
     let one = |number: usize| {
         let value = format!("{thread}-{number}");
         let start = clock.now();
@@ -17,7 +19,7 @@ pub(crate) fn create(client: &Client, dir: &str, thread: usize, clock: Clock, st
         let end = clock.now();
         let outcome = match result {
             Ok(created) => Outcome::Acknowledged { key: text(created.node().expect("a node").key()) },
-            Err(error) => match error.outcome() {
+            Err(error) => match client.outcome_of(&error) {
                 etcd_client::Outcome::NotApplied => Outcome::NotApplied,
                 etcd_client::Outcome::MaybeApplied => Outcome::Maybe,
                 etcd_client::Outcome::Applied => panic!("applied, and no answer that tells the key: {error:?}"),

@@ -11,6 +11,7 @@ use etcd_test_support::{Api, EtcdCluster, EtcdServer, Relay, wait_until};
 
 use crate::faults::Progress;
 use crate::linearizable::{self, assert_in_order, assert_linearizable};
+use crate::load_client::LoadClient;
 use crate::schedule::Lasts;
 use crate::settings::{REQUEST_TIMEOUT, Seed, elapsed, length};
 use crate::watch_check::{self, assert_seen};
@@ -46,7 +47,8 @@ fn upgrade_under_load() {
     let targets = keys.map(|(key, recursive)| Target::new(key, recursive));
     let (calls, workload) = ("/calls", Workload::new("/calls", Seed::choose("upgrade")));
     let mut run = None;
-    let seeing = watch_check::during(watch_check::config, &endpoints, dir, &targets, |_, _| {
+    let writer = LoadClient::new(watch_check::config(&endpoints));
+    let seeing = watch_check::during(&writer, watch_check::config, &endpoints, dir, &targets, |_| {
         let client = linearizable::client(&endpoints);
         run = Some(linearizable::during(&client, &workload, calls, |progress| upgrade(&cluster, progress)));
     });

@@ -48,22 +48,22 @@ pub(crate) fn assert_seen(targets: &[Target], Seeing { writes, watched }: &Seein
     }
 }
 
-/// Writers below a directory, and watchers of all kinds, while `faults` runs.
+/// Writers below a directory that share `client`, and watchers of all kinds with clients of their own, while `faults` runs.
 pub(crate) fn during<'a>(
+    client: &LoadClient,
     config: fn(&[String]) -> Config,
     endpoints: &[String],
     dir: &str,
     targets: &'a [Target],
-    faults: impl FnOnce(&LoadClient, &Progress),
+    faults: impl FnOnce(&Progress),
 ) -> Seeing<'a> {
-    let client = LoadClient::new(config(endpoints));
-    let start = start_of_watches(dir, &client);
+    let start = start_of_watches(dir, client);
     let plans: Vec<_> = targets.iter().flat_map(|target| Plan::of_all_kinds(target, start)).collect();
     let everything: Vec<&Position> =
         plans.iter().filter(|plan| plan.target.recursive).map(|plan| &plan.position).collect();
     let (stop, progress) = (AtomicBool::new(false), Progress::of(WRITERS));
     thread::scope(|scope| {
-        let (client, stop, progress, everything) = (&client, &stop, &progress, &everything);
+        let (stop, progress, everything) = (&stop, &progress, &everything);
         let read = |(number, plan): (usize, &'_ Plan<'a>)| {
             let client = starting_at_first(&config(endpoints), &endpoints[number % endpoints.len()]);
             (plan.target, plan.read(&client))
@@ -73,7 +73,7 @@ pub(crate) fn during<'a>(
             .map(|number| scope.spawn(move || write(client, dir, number, everything, progress, stop)))
             .collect();
         let stopping = StopWhenDropped(stop);
-        faults(client, progress);
+        faults(progress);
         drop(stopping);
         let mut writes: Vec<_> = writers.into_iter().flat_map(|writer| writer.join().expect("no panic")).collect();
         writes.extend(targets.iter().map(|target| target.write_last(client)));
@@ -101,8 +101,9 @@ pub(crate) fn under_all_faults(cluster: &Laboratory, config: fn(&[String]) -> Co
     // A short run sees some of these, which are what a watch is the last to notice.
     let steps = schedule(seed, NETWORK).take(NETWORK.len()).map(until_it_is_noticed).chain(schedule(seed, ALL));
     let seeing = cluster.in_client_namespace(|| {
-        let faults = |client: &LoadClient, progress: &Progress| drive(cluster, client, steps, progress);
-        during(config, &cluster.endpoints(), dir, &targets, faults)
+        let endpoints = cluster.endpoints();
+        let client = LoadClient::new(config(&endpoints));
+        during(&client, config, &endpoints, dir, &targets, |progress| drive(cluster, &client, steps, progress))
     });
     assert!(seeing.writes.len() > 200, "a running load: {}", seeing.writes.len());
     assert_seen(&targets, &seeing);

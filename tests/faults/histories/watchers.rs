@@ -11,6 +11,7 @@ use etcd_test_clients::text;
 use etcd_test_support::wait_until;
 
 use crate::faults::{Ended, Progress};
+use crate::load_client::LoadClient;
 
 /// How far the slowest watcher may be behind before the writers wait for it; etcd's history holds 1000 events.
 pub(crate) const NEAR: u64 = 600;
@@ -41,7 +42,7 @@ fn key(dir: &str, thread: usize, number: usize) -> String {
 
 /// One thread's writes below its own directory, each of them at most once.
 pub(crate) fn write(
-    client: &Client,
+    client: &LoadClient,
     dir: &str,
     thread: usize,
     watchers: &[&Position],
@@ -59,7 +60,7 @@ pub(crate) fn write(
             1 | 2 => (Some(value.clone()), set(PrevExist::NoExist)),
             _ => (Some(value.clone()), set(PrevExist::Exist)),
         };
-        let outcome = outcome(&result);
+        let outcome = outcome(client, &result);
         match outcome {
             Outcome::Acknowledged { index } => {
                 last = index;
@@ -73,13 +74,13 @@ pub(crate) fn write(
     writes
 }
 
-fn outcome(result: &Result<Response>) -> Outcome {
+fn outcome(client: &LoadClient, result: &Result<Response>) -> Outcome {
     match result {
         Ok(written) => {
             let index = written.node().expect("a node").modified_index();
             Outcome::Acknowledged { index }
         }
-        Err(failure) if failure.outcome() == etcd_client::Outcome::NotApplied => Outcome::NotApplied,
+        Err(failure) if client.outcome_of(failure) == etcd_client::Outcome::NotApplied => Outcome::NotApplied,
         // Of a write that happened without a readable answer the index is not known either.
         Err(_) => Outcome::Maybe,
     }
@@ -120,9 +121,9 @@ impl Target {
     }
 
     /// One last write, which every watcher has to get to; the cluster is healthy, and nothing happens to it any more.
-    pub(crate) fn write_last(&self, client: &Client) -> Write {
+    pub(crate) fn write_last(&self, client: &LoadClient) -> Write {
         let key = if self.recursive { format!("{}/last", self.key) } else { self.key.clone() };
-        let outcome = outcome(&client.keys().set(&key, "last").wait());
+        let outcome = outcome(client, &client.keys().set(&key, "last").wait());
         let Outcome::Acknowledged { index } = outcome else { panic!("a healthy cluster: {outcome:?}") };
         self.last.store(index, Ordering::Relaxed);
         Write { key, value: Some("last".into()), outcome }

@@ -3,11 +3,12 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 
-use etcd_client::Client;
+use etcd_client::Outcome;
 use etcd_test_checker::{Answer, Call, Clock, History, Operation};
 use etcd_test_load::keys_calls;
 
 use crate::faults::{Ended, Progress};
+use crate::load_client::LoadClient;
 use crate::settings::{Seed, elapsed};
 
 /// What the threads do.
@@ -25,7 +26,7 @@ impl Workload {
     }
 
     /// Runs the threads until `faults` has returned, and gives what they recorded, with a last look at each key.
-    pub(crate) fn run(&self, client: &Client, stop: &AtomicBool, faults: impl FnOnce(&Progress)) -> History {
+    pub(crate) fn run(&self, client: &LoadClient, stop: &AtomicBool, faults: impl FnOnce(&Progress)) -> History {
         let progress = &Progress::of(self.threads);
         let clock = Clock::start();
         println!("{:.3} s: the history begins", elapsed());
@@ -59,7 +60,7 @@ impl Workload {
 
 /// One thread's calls and answers.
 pub(crate) struct Recorder<'a> {
-    client: &'a Client,
+    client: &'a LoadClient,
     progress: &'a Progress,
     clock: Clock,
     thread: usize,
@@ -67,7 +68,7 @@ pub(crate) struct Recorder<'a> {
 }
 
 impl<'a> Recorder<'a> {
-    fn new(client: &'a Client, progress: &'a Progress, clock: Clock, thread: usize) -> Recorder<'a> {
+    fn new(client: &'a LoadClient, progress: &'a Progress, clock: Clock, thread: usize) -> Recorder<'a> {
         Recorder { client, progress, clock, thread, history: History::default() }
     }
 
@@ -75,7 +76,11 @@ impl<'a> Recorder<'a> {
         let start = self.clock.now();
         let result = keys_calls::carry_out(self.client, None, key, &call);
         let end = self.clock.now();
-        let answer = keys_calls::answer(&call, &result);
+        let outcome = result.as_ref().err().map(|error| self.client.outcome_of(error));
+        let answer = match keys_calls::answer(&call, &result) {
+            Answer::Maybe if outcome == Some(Outcome::NotApplied) => Answer::NotApplied,
+            answer => answer,
+        };
         let ended = match &answer {
             Answer::Done { .. } => Ended::Written,
             Answer::Maybe => Ended::Undecided,

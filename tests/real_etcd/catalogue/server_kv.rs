@@ -6,7 +6,7 @@ use etcd_client::keys::{DeleteOptions, GetOptions, PrevExist, SetOptions};
 use etcd_client::{ApiCode, Error, ErrorKind};
 use etcd_test_clients::{ValueText, ms, text};
 
-use crate::space::{Space, node, prev_node, refusal};
+use crate::space::{Space, by_protocol, node, prev_node, refusal};
 use crate::watching::next;
 use crate::whole::{WholeNode, whole};
 
@@ -261,5 +261,6 @@ fn v2_watch_key_in_dir() {
     space.client.keys().set_with(&space.key("keyindir"), "", &dir).wait().expect("a directory");
     let set = space.client.keys().set(&space.key("keyindir/bar"), "XXX").wait().expect("set");
     let event = next(&mut space.watch_after(set.index(), "keyindir/bar", false));
-    assert_eq!((event.action_name(), text(node(&event).key())), ("expire", space.key("keyindir")));
+    let expired = space.key(by_protocol("keyindir", "keyindir/bar"));
+    assert_eq!((event.action_name(), text(node(&event).key())), ("expire", expired));
 }

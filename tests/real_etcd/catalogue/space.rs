@@ -1,4 +1,5 @@
-//! Real etcds for the tests of this binary, and a directory on them for each test.
+//! Real etcds for the tests of this binary, and a directory on them for each test. With `ETCD_TEST_GATEWAY`, clients reach each
+//! of them through `etcdc serve-v2`, and only the oracle looks at etcd itself.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, MutexGuard, OnceLock, TryLockError};
@@ -7,7 +8,7 @@ use etcd_client::keys::{Node, Response};
 use etcd_client::{ApiCode, Client, Error, ErrorKind, Outcome};
 use etcd_test_clients::client;
 use etcd_test_support::waiting::wait_for;
-use etcd_test_support::{Api, EtcdServer, Oracle, report_skip};
+use etcd_test_support::{Api, EtcdServer, Oracle, V2Gateway, report_skip, v2_gateway};
 
 /// A client, an independent look at the same server, and a directory that no other test uses.
 pub(crate) struct Space {
@@ -19,15 +20,40 @@ pub(crate) struct Space {
     _alone: Option<MutexGuard<'static, ()>>,
 }
 
+/// An etcd, and the gateway before it if this run has one.
+pub(crate) struct Server {
+    pub(crate) etcd: EtcdServer,
+    gateway: Option<V2Gateway<'static>>,
+}
+
+impl Server {
+    pub(crate) fn start() -> Server {
+        let etcd = EtcdServer::start();
+        let gateway = v2_gateway::is_wanted().then(|| V2Gateway::of(&etcd));
+        Server { etcd, gateway }
+    }
+
+    /// Where clients connect.
+    pub(crate) fn endpoint(&self) -> String {
+        self.gateway.as_ref().map_or_else(|| self.etcd.endpoint(), V2Gateway::endpoint)
+    }
+
+    /// Restarts all that has a memory.
+    pub(crate) fn restart(&self) {
+        self.etcd.restart();
+        self.gateway.iter().for_each(V2Gateway::restart);
+    }
+}
+
 /// The server that tests share; it ends with the process.
-fn shared_server() -> &'static EtcdServer {
-    static SERVER: OnceLock<EtcdServer> = OnceLock::new();
-    SERVER.get_or_init(EtcdServer::start)
+fn shared_server() -> &'static Server {
+    static SERVER: OnceLock<Server> = OnceLock::new();
+    SERVER.get_or_init(Server::start)
 }
 
 /// A server that tests have one after another, so that its index tells what they did.
 struct Exclusive {
-    server: OnceLock<EtcdServer>,
+    server: OnceLock<Server>,
     taken: Mutex<()>,
 }
 
@@ -54,14 +80,14 @@ impl Space {
     pub(crate) fn alone() -> Space {
         let free = || EXCLUSIVE.iter().find_map(|exclusive| Some((exclusive, exclusive.take()?)));
         let (exclusive, taken) = wait_for("a server that nobody else uses", free);
-        Space::on(exclusive.server.get_or_init(EtcdServer::start), Some(taken))
+        Space::on(exclusive.server.get_or_init(Server::start), Some(taken))
     }
 
-    fn on(server: &EtcdServer, alone: Option<MutexGuard<'static, ()>>) -> Space {
+    fn on(server: &Server, alone: Option<MutexGuard<'static, ()>>) -> Space {
         static NEXT: AtomicUsize = AtomicUsize::new(0);
         let endpoint = server.endpoint();
         let dir = format!("/test-{}", NEXT.fetch_add(1, Ordering::Relaxed));
-        Space { client: client(&endpoint), oracle: Oracle::new(endpoint.clone()), endpoint, dir, _alone: alone }
+        Space { client: client(&endpoint), oracle: server.etcd.oracle(), endpoint, dir, _alone: alone }
     }
 
     /// A client whose every keys request carries this query too: the way to parameters that no option sets.
@@ -93,6 +119,11 @@ impl Space {
 /// What a test of the store expects over v2, or else what docs/guide/keys-api.md says that it gets over v3.
 pub(crate) fn by_protocol<T>(over_v2: T, over_v3: T) -> T {
     if Api::of_this_run() == Api::V3 { over_v3 } else { over_v2 }
+}
+
+/// The action in the event of a new key, which only v2 tells as it was written.
+pub(crate) fn new_key(over_v2: &'static str) -> &'static str {
+    by_protocol(over_v2, if v2_gateway::is_wanted() { "set" } else { "create" })
 }
 
 /// For a test of what only v2 has: returns whether the server lacks v2, and then reports a skip.

@@ -6,10 +6,10 @@ use std::time::Duration;
 use etcd_client::keys::{DeleteOptions, GetOptions, Node, PrevExist, Response, SetOptions};
 use etcd_client::{ApiCode, Error, ErrorKind};
 use etcd_test_clients::{KeysText, ValueText, client, ms, text};
-use etcd_test_support::{EtcdServer, ScriptedServer, wait_until};
+use etcd_test_support::{ScriptedServer, wait_until};
 
 use crate::scripted::{Answer, accepted};
-use crate::space::{Space, by_protocol, node, prev_node, refusal};
+use crate::space::{Server, Space, by_protocol, node, prev_node, refusal};
 use crate::whole::{WholeNode, whole};
 
 fn dir() -> SetOptions {
@@ -398,14 +398,14 @@ fn store_refresh() {
 
 #[test]
 fn store_recover_with_expiration() {
-    let etcd = EtcdServer::start();
-    let client = client(&etcd.endpoint());
+    let server = Server::start();
+    let client = client(&server.endpoint());
     client.keys().set_with("/foo", "", &new_dir()).wait().expect("a directory");
     client.keys().create("/foo/x", "bar").wait().expect("created");
     let created = client.keys().set_with("/foo/y", "baz", &expiring(1000)).wait().expect("created").index();
-    etcd.restart();
+    server.restart();
     let path = "/v2/keys/foo/y";
-    let oracle = etcd_test_support::Oracle::new(etcd.endpoint());
+    let oracle = server.etcd.oracle();
     wait_until("what should expire does so after the restart", || oracle.get(path).status == 404);
     let left = client.keys().get("/foo/x").wait().expect("what should stay is there");
     assert_eq!(left.value_text(), "bar");
@@ -416,13 +416,13 @@ fn store_recover_with_expiration() {
 
 #[test]
 fn store_recover() {
-    let etcd = EtcdServer::start();
-    let client = client(&etcd.endpoint());
+    let server = Server::start();
+    let client = client(&server.endpoint());
     client.keys().set_with("/foo", "", &new_dir()).wait().expect("a directory");
     let created = client.keys().create("/foo/x", "bar").wait().expect("created").index();
     client.keys().update("/foo/x", "barbar").wait().expect("updated");
     client.keys().create("/foo/y", "baz").wait().expect("created");
-    etcd.restart();
+    server.restart();
     let x = client.keys().get("/foo/x").wait().expect("got");
     assert_eq!((node(&x).created_index(), node(&x).modified_index()), (created, created + 1));
     assert_eq!(x.value_text(), "barbar");

@@ -6,7 +6,7 @@ use etcd_client::keys::{DeleteOptions, PrevExist, Response, SetOptions, Watcher}
 use etcd_client::{ApiCode, ErrorKind};
 use etcd_test_clients::{ValueText, ms, text};
 
-use crate::space::{Space, by_protocol, node, prev_node, skips_over_v3};
+use crate::space::{Space, by_protocol, new_key, node, prev_node, skips_over_v3};
 use crate::watching::next;
 
 impl Space {
@@ -50,12 +50,12 @@ fn sees(
 
 #[test]
 fn store_watch_create() {
-    sees("create", "foo", false, "foo", None, |space| space.make("foo", "bar"));
+    sees(new_key("create"), "foo", false, "foo", None, |space| space.make("foo", "bar"));
 }
 
 #[test]
 fn store_watch_recursive_create() {
-    sees("create", "foo", true, "foo/bar", None, |space| space.make("foo/bar", "baz"));
+    sees(new_key("create"), "foo", true, "foo/bar", None, |space| space.make("foo/bar", "baz"));
 }
 
 #[test]
@@ -98,7 +98,7 @@ fn store_watch_stream() {
     let mut watcher = space.watch_after(space.index(), "foo", false);
     let created = space.make("foo", "bar");
     let event = next(&mut watcher);
-    assert_eq!((told(&event), event.value_text()), (("create", space.key("foo"), created), "bar"));
+    assert_eq!((told(&event), event.value_text()), ((new_key("create"), space.key("foo"), created), "bar"));
     let updated = space.change("foo", "baz");
     let event = next(&mut watcher);
     assert_eq!((told(&event), event.value_text()), ((by_protocol("update", "set"), space.key("foo"), updated), "baz"));
@@ -107,7 +107,7 @@ fn store_watch_stream() {
 
 #[test]
 fn store_watch_create_with_hidden_key() {
-    sees("create", "_foo", false, "_foo", None, |space| space.make("_foo", "bar"));
+    sees(new_key("create"), "_foo", false, "_foo", None, |space| space.make("_foo", "bar"));
 }
 
 #[test]
@@ -122,7 +122,7 @@ fn store_watch_delete_with_hidden_key() {
 
 #[test]
 fn store_watch_recursive_create_deeper_than_hidden_key() {
-    sees("create", "_foo/bar", true, "_foo/bar/baz", None, |space| space.make("_foo/bar/baz", "baz"));
+    sees(new_key("create"), "_foo/bar", true, "_foo/bar/baz", None, |space| space.make("_foo/bar/baz", "baz"));
 }
 
 /// A recursive watch that does not see what is done to hidden keys, neither live nor in the history.
@@ -134,10 +134,10 @@ fn does_not_see(before: impl Fn(&Space) -> u64, write: impl Fn(&Space) -> u64) {
         write(&space);
         space.put("foo/sentinel", "", SetOptions::new())
     });
-    assert_eq!(told(&event), (by_protocol("set", "create"), space.key("foo/sentinel"), sentinel));
+    assert_eq!(told(&event), (new_key("set"), space.key("foo/sentinel"), sentinel));
     // Differs from Go: etcd's history would have given them.
     let event = next(&mut space.watch_after(started, "foo", true));
-    assert_eq!(told(&event), (by_protocol("set", "create"), space.key("foo/sentinel"), sentinel));
+    assert_eq!(told(&event), (new_key("set"), space.key("foo/sentinel"), sentinel));
 }
 
 #[test]
@@ -284,14 +284,14 @@ fn watcher() {
         [("foo", true), ("foo", false), ("fo", true)].map(|(name, deep)| space.watch_after(started, name, deep));
     let below = space.put("foo/bar", "", SetOptions::new());
     // The event that was sent is the one that comes.
-    assert_eq!(told(&next(&mut recursive)), (by_protocol("set", "create"), space.key("foo/bar"), below));
+    assert_eq!(told(&next(&mut recursive)), (new_key("set"), space.key("foo/bar"), below));
     space.oracle.delete(&space.key("foo"));
     let itself = space.put("foo", "", SetOptions::new());
     // What was below is nothing to a watch that is not recursive; the end of the directory is.
     assert_eq!((next(&mut exact).action_name(), told(&next(&mut exact)).2), ("delete", itself));
     // "foo" begins with "fo", and is another key.
     let other = space.put("fo/bar", "", SetOptions::new());
-    assert_eq!(told(&next(&mut prefix)), (by_protocol("set", "create"), space.key("fo/bar"), other));
+    assert_eq!(told(&next(&mut prefix)), (new_key("set"), space.key("fo/bar"), other));
 }
 
 /// So many events are in the history of the whole store.

@@ -4,7 +4,7 @@ use std::thread;
 use std::time::Duration;
 
 use etcd_client::keys::{Response, WatchOptions, Watcher};
-use etcd_test_support::wait_until;
+use etcd_test_support::{v2_gateway, wait_until};
 
 use crate::space::Space;
 
@@ -25,6 +25,13 @@ impl Space {
     /// The first event of a watch from now on, and what `write` returns, which is called once the server has the watch.
     /// Needs a server of one's own: watches are counted there.
     pub(crate) fn first_event<T>(&self, name: &str, recursive: bool, write: impl FnOnce() -> T) -> (Response, T) {
+        // A gateway keeps watching after a poll has ended, so etcd's count tells nothing.
+        if v2_gateway::is_wanted() {
+            let mut watcher = self.watch_after(0, name, recursive);
+            watcher.ready().timeout(PATIENCE).wait().expect("the gateway has the watch");
+            let written = write();
+            return (next(&mut watcher), written);
+        }
         let watchers = || self.oracle.get("/v2/stats/store").json()["watchers"].as_u64();
         wait_until("the watches of earlier tests are gone", || watchers() == Some(0));
         let mut watcher = self.watch_after(0, name, recursive);

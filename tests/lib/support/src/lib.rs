@@ -37,6 +37,7 @@ pub mod stalls;
 pub mod tls_front;
 pub mod tls_server;
 pub mod transport;
+pub mod v2_gateway;
 pub mod waiting;
 
 pub use certificates::{Authority, Identity, TlsFiles};
@@ -58,4 +59,5 @@ pub use skips::{report_skip, skips_without_program};
 pub use stalls::holds_unless_stalled;
 pub use tls_front::TlsFront;
 pub use tls_server::{ConnectProxy, RawServer};
+pub use v2_gateway::V2Gateway;
 pub use waiting::{wait_for, wait_until};
