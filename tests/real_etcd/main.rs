@@ -3,6 +3,7 @@
 //! What a call reports is compared with what an independent client finds on the server.
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
 
+mod as_v2_tells;
 mod auth;
 mod cluster;
 mod comparing;
@@ -13,6 +14,7 @@ mod lifetimes;
 mod locks;
 mod members;
 mod names;
+mod ordered_dirs;
 mod reading;
 mod server_faults;
 mod setting;

@@ -11,7 +11,7 @@ use etcd_client::kv::{GetOptions, GetResponse, Scan};
 use etcd_client::{
     ApiCode, Call, CallInfo, Client, Config, Context, Error, ErrorKind, LogLevel, Outcome, Pending, Wording,
 };
-use etcd_test_support::EtcdServer;
+use etcd_test_support::{EtcdServer, wait_until};
 use tokio::runtime::Builder;
 
 use crate::{PATIENCE, block_on, client_of, holds_in_a_child};
@@ -203,4 +203,17 @@ fn each_code_has_the_name_that_the_header_gives_it() {
         }
     }
     assert!(compared > 60, "{compared}");
+}
+
+#[test]
+fn a_pending_call_is_ready_when_it_has_ended_or_was_inherited() {
+    let (_listener, config) = silent_server();
+    let client = Client::new(config).unwrap();
+    let context = Context::new();
+    let get = client.kv().get("key").context(&context).start();
+    assert!(!get.is_ready());
+    assert!(holds_in_a_child(|| get.is_ready()));
+    context.cancel();
+    wait_until("the call has ended", || get.is_ready());
+    assert_eq!(get.wait().unwrap_err().kind(), ErrorKind::Canceled);
 }

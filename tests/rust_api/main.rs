@@ -2,6 +2,7 @@
 
 mod admin;
 mod calls;
+mod config;
 mod coordination;
 mod keys;
 mod kv;

@@ -10,7 +10,7 @@ use etcd_client::{ApiCode, Client, Protocol};
 use etcd_test_clients::{KeysText, text};
 use etcd_test_support::{EtcdServer, wait_until};
 
-use crate::kv::store::{assert_names, config, refused, v3_only};
+use crate::kv::store::{assert_names, client_of, config, refused, v3_only};
 
 fn login(server: &EtcdServer, user: &str) -> Client {
     Client::new(config(server).protocol(Protocol::V3).credentials(user, "secret")).expect("a client")
@@ -304,4 +304,48 @@ mod slow {
         });
         assert!(states.iter().all(|state| *state == states[0]), "{states:?}");
     }
+}
+
+#[test]
+fn the_index_for_a_watch_needs_the_same_rights_as_the_watch() {
+    let (server, root) = start();
+    add_user(&root, "tenant", "/teams/a/*");
+    add_user(&root, "reader", "/teams/a/leader");
+    let now = root.keys().set("/teams/a/leader", "1").wait().expect("a set").index();
+    let cases = [
+        ("tenant", "/teams/a/leader", true, true),
+        ("tenant", "/teams/a/", true, true),
+        ("tenant", "/teams/b", false, false),
+        ("tenant", "/teams", true, false),
+        ("tenant", "/", true, false),
+        ("reader", "/teams/a/leader", false, true),
+        ("reader", "/teams/a/leader", true, false),
+    ];
+    for (user, key, recursive, is_allowed) in cases {
+        let client = login(&server, user);
+        let expected = if is_allowed { Ok(now) } else { Err(Some(ApiCode::UNAUTHORIZED)) };
+        let index = client.keys().watch_index(key, recursive).wait();
+        assert_eq!(index.map_err(|error| error.api_code()), expected, "{user}, {key}, recursive: {recursive}");
+        let watcher = client.keys().watch_with(key, &WatchOptions::new().recursive(recursive)).expect("a watcher");
+        assert_eq!(watcher.ready().wait().is_ok(), is_allowed, "the watch of {user}, {key}, recursive: {recursive}");
+    }
+}
+
+#[test]
+fn a_login_tells_whether_etcd_has_checked_the_password_just_now() {
+    let (server, root) = start();
+    add_user(&root, "tenant", "/teams/a/*");
+    let tenant = login(&server, "tenant");
+    assert!(tenant.auth().login().wait().expect("the right password"));
+    assert!(!client_of(&server).auth().login().wait().expect("no password"));
+    refused(login(&server, "stranger").auth().login().wait(), ApiCode::AUTH_FAILED);
+
+    // The client still has the token of its first login.
+    root.users().change_password("tenant", "another").wait().expect("a new password");
+    refused(tenant.auth().login().wait(), ApiCode::AUTH_FAILED);
+
+    root.auth().disable().wait().expect("no authentication");
+    assert!(!root.auth().login().wait().expect("a password that nobody checks"));
+    root.auth().enable().wait().expect("authentication");
+    assert!(root.auth().login().wait().expect("the right password"));
 }

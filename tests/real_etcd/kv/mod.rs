@@ -11,6 +11,7 @@ mod gets;
 mod guarded_writes;
 mod invalid;
 mod keys_api;
+mod keys_history;
 mod keys_rights;
 mod keys_trees;
 mod lease_calls;
