@@ -102,6 +102,9 @@ impl Source<'_> {
             let tls = config.tls.chosen_by(&authority.name);
             let added = tls.add_ca_file(&authority.value).and_then(|()| tls.check_authorities());
             added.map_err(|error| authority.blame(&error))?;
+        } else if !is_set && !self.keeps_settings && self.flags.is_empty() {
+            // Whoever lacks a CA runs a program that reads this variable, and may be unable to change its code.
+            config.origins.record(origins::CA, "ETCDCTL_CACERT");
         }
         if self.flags.contains(&"--cacert=") {
             config.tls.empty_ca = Some("--cacert".to_owned());

@@ -271,3 +271,11 @@ fn the_log_names_the_variable_that_has_turned_verification_off() {
     Client::new(config).unwrap();
     assert!(lines.lock().contains("not verified (ETCDCTL_INSECURE_SKIP_TLS_VERIFY)"), "{}", *lines.lock());
 }
+
+#[test]
+fn advice_about_a_missing_ca_names_the_variable_until_the_program_gives_one() {
+    let mut config = read_from(&[], &[]).unwrap();
+    assert_eq!(config.origins.reword(origins::CA).as_deref(), Some("ETCDCTL_CACERT"));
+    settings::set(&mut config, "ca_file", b"ca.pem").unwrap();
+    assert_ne!(config.origins.reword(origins::CA).as_deref(), Some("ETCDCTL_CACERT"));
+}

@@ -17,7 +17,7 @@ use super::{Lock, OwnedLock, lock_lost};
 use crate::client::Client;
 use crate::client::call::Call;
 use crate::cluster::Cluster;
-use crate::common::error::{Error, Outcome, Result, ServerError, one_line};
+use crate::common::error::{Error, Outcome, Quoted, Result, ServerError, one_line};
 use crate::common::key_value::KeyValue;
 use crate::common::log::Level;
 use crate::common::memory;
@@ -172,7 +172,7 @@ impl Candidate<'_> {
                 // Both watches report a reconnect, and one read of the queue is enough.
                 let deleted = async { while deletion.after(seen).await == Change::Reconnected {} };
                 let either = async { _ = first(pin!(deleted), pin!(departure.after(seen))).await };
-                wait(self.api, Box::pin(either)).await.map_err(while_waiting)?;
+                wait(self.api, Box::pin(either)).await.map_err(|error| while_waiting(&error, key))?;
                 asked_at = clock::uptime();
                 awaited = place.ahead;
                 place = self.read_place(revision, &rivals).await?;
@@ -302,23 +302,26 @@ pub(super) fn warn_of_receipts(cluster: &Cluster, queue: &LockQueue) {
     }
 }
 
-fn while_waiting(error: Error) -> Error {
-    error.with_message(format!("{error}, while somebody else held the lock; «etcd_lock_holder» tells who"))
+/// It names the key, because any key below the lock's name is an entry, also one that was put for another purpose.
+fn while_waiting(error: &Error, awaited: &[u8]) -> Error {
+    let key = Quoted(awaited);
+    error.with_message(format!(
+        "{error}, while somebody else held the lock and {key} was ahead; «etcd_lock_holder» tells who"
+    ))
 }
 
 #[cold]
 pub(super) fn locked(access: Access, holder: Option<KeyValue>, revision: i64) -> Error {
-    let text = match holder.as_ref().map(|holder| holder.entry.key.of(&holder.buffer)).filter(|key| is_receipt(key)) {
+    let key = holder.as_ref().map(|holder| holder.entry.key.of(&holder.buffer));
+    let with_key = key.map(|key| format!(" with the key {}", Quoted(key))).unwrap_or_default();
+    let text = match key.filter(|key| is_receipt(key)) {
         Some(key) => {
             format!("the receipt '{}' holds the lock; {RECEIPT_ADVICE}", one_line(&String::from_utf8_lossy(key)))
         }
         None if access == Access::Shared => {
-            "a writer holds the lock or waits for it; «etcd_error_kv» has its key; wait for the lock, or try again later".into()
+            format!("a writer holds the lock or waits for it{with_key}; wait for the lock, or try again later")
         }
-        None => {
-            "somebody else holds the lock; «etcd_error_kv» has the holder's key, and «etcd_lock_acquire» waits for it"
-                .into()
-        }
+        None => format!("somebody else holds the lock{with_key}; «etcd_lock_acquire» waits for it"),
     };
     let server = ServerError { index: index(revision), ..ServerError::default() };
     Error::new(Status::Locked, text).with_server(server).with_key_value(holder)

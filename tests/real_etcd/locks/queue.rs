@@ -45,6 +45,7 @@ fn a_try_names_the_holder_and_writes_nothing() {
         let named = failure.kv().expect("a holder");
         assert_eq!(named.key(), lock.key());
         assert_eq!(named.value(), b"holder");
+        assert!(failure.to_string().contains(&format!("the key '{}'", lock.key().escape_ascii())), "{failure}");
     }
     assert_eq!(etcd.oracle.revision(), revision);
 }
