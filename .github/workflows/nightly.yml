@@ -65,6 +65,7 @@ jobs:
           - test-proxies ETCD=3.7
           - test-deployments
           - test-counter
+          - test-gateway
           - bench NAME=recovery
           - bench NAME=lock-contest
           # These can fail without any change of the code.
