@@ -74,6 +74,15 @@ static void test_ranges(void)
     etcd_kv_response_free(response);
 }
 
+/* Other tests' keys can follow ours, so a limit ends the range. */
+static void test_from_key(void)
+{
+    etcd_kv_get_options *options = etcd_kv_get_options_new();
+    FINE(etcd_kv_get_options_set_from_key(options, 1));
+    FINE(etcd_kv_get_options_set_limit(options, 4));
+    check_values("1234", get(options), "the keys from one on");
+}
+
 static void test_revisions(int64_t created, int64_t changed)
 {
     etcd_kv_response *response = get(NULL);
@@ -157,6 +166,59 @@ static void test_delete(void)
     etcd_kv_delete_options_free(options);
 }
 
+static void test_conditional_delete(void)
+{
+    int64_t outdated = put("e", "old"), current = put("e", "new");
+    etcd_kv_delete_options *options = etcd_kv_delete_options_new();
+    FINE(etcd_kv_delete_options_set_prev_revision(options, outdated));
+    CHECK_STATUS(ETCD_ERR_CONDITION, etcd_kv_delete(client, NULL, test_key("e"), ETCD_STRLEN, options, NULL, &error), &error, "a late delete");
+    FINE(etcd_kv_delete_options_set_prev_revision(options, current));
+    FINE(etcd_kv_delete(client, NULL, test_key("e"), ETCD_STRLEN, options, NULL, &error));
+    etcd_kv_delete_options_free(options);
+}
+
+static void test_ttl(void)
+{
+    etcd_kv_put_options *options = etcd_kv_put_options_new();
+    etcd_lease_info *lease = NULL;
+    FINE(etcd_kv_put_options_set_ttl_ms(options, 600000));
+    FINE(etcd_kv_put(client, NULL, test_key("a"), ETCD_STRLEN, "brief", ETCD_STRLEN, options, NULL, &error));
+    etcd_kv_response *response = get(NULL);
+    FINE(etcd_lease_get(client, NULL, etcd_kv_lease(first(response)), 0, &lease, &error));
+    HARMLESS(etcd_lease_info_granted_ttl_ms(lease) == 600000);
+    etcd_lease_info_free(lease);
+    etcd_kv_response_free(response);
+    etcd_kv_put_options_free(options);
+}
+
+static void test_discarded_writes(void)
+{
+    etcd_kv_stm *stm = NULL;
+    put("a", "kept");
+    FINE(etcd_kv_stm_new(client, NULL, &stm, &error));
+    FINE(etcd_kv_stm_put(stm, test_key("a"), ETCD_STRLEN, "discarded", ETCD_STRLEN, NULL));
+    HARMLESS(!etcd_kv_stm_discard(stm));
+    FINE(etcd_kv_stm_commit(stm, NULL, NULL, &error));
+    check_values("kept", get(NULL), "the value after the commit");
+    etcd_kv_stm_free(stm);
+}
+
+static void test_depth(void)
+{
+    etcd_kv_txn *nested = etcd_kv_txn_new();
+    etcd_status status = ETCD_OK;
+    int depth = 0;
+    while (status == ETCD_OK && depth < 200) {
+        etcd_kv_txn *outer = etcd_kv_txn_new();
+        status = etcd_kv_txn_txn(outer, nested);
+        etcd_kv_txn_free(nested);
+        nested = outer;
+        depth++;
+    }
+    CHECK(depth == 129 && status == ETCD_ERR_INVALID_ARGUMENT, "128 levels nest, and the next is invalid (%s at %d)", etcd_status_name(status), depth);
+    etcd_kv_txn_free(nested);
+}
+
 int main(void)
 {
     client = test_client();
@@ -167,10 +229,15 @@ int main(void)
     int64_t changed = put("a", "1");
 
     test_ranges();
+    test_from_key();
     test_revisions(created, changed);
     test_comparisons();
     test_puts();
     test_delete();
+    test_conditional_delete();
+    test_ttl();
+    test_discarded_writes();
+    test_depth();
     remove_test_kvs(client);
     etcd_client_free(client);
     return checks_done();

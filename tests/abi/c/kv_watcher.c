@@ -116,6 +116,34 @@ static void test_a_batch_of_the_history(etcd_client *client)
     etcd_kv_watcher_options_free(options);
 }
 
+/* The delete comes first and is of the watched key itself, and the put is outside its prefix. */
+static void test_a_watch_from_a_key_without_deletes(etcd_client *client)
+{
+    etcd_kv_txn *txn = etcd_kv_txn_new();
+    etcd_kv_response *committed = NULL;
+    FINE(etcd_kv_txn_delete(txn, test_key("c"), ETCD_STRLEN, NULL));
+    FINE(etcd_kv_txn_put(txn, test_key("d"), ETCD_STRLEN, "beyond", ETCD_STRLEN, NULL));
+    FINE(etcd_kv_commit(client, NULL, txn, &committed, &error));
+
+    etcd_kv_watcher_options *options = etcd_kv_watcher_options_new();
+    etcd_kv_watcher *watcher = NULL;
+    etcd_kv_events *events = NULL;
+    FINE(etcd_kv_watcher_options_set_from_key(options, 1));
+    FINE(etcd_kv_watcher_options_set_skip_deletes(options, 1));
+    FINE(etcd_kv_watcher_options_set_start_revision(options, etcd_kv_response_revision(committed)));
+    FINE(etcd_kv_watcher_new(client, test_key("c"), ETCD_STRLEN, options, &watcher, &error));
+    FINE(etcd_kv_watcher_next(watcher, NULL, &events, &error));
+    CHECK_TEXT("beyond", etcd_kv_value(etcd_kv_events_kv(events, 0), NULL), "the value of the first event");
+
+    FINE(etcd_kv_watcher_stop(watcher, PATIENCE_MS));
+    CHECK_STATUS(ETCD_ERR_CLOSED, etcd_kv_watcher_next(watcher, NULL, NULL, &error), &error, "a read after the stop");
+    etcd_kv_events_free(events);
+    etcd_kv_watcher_free(watcher);
+    etcd_kv_watcher_options_free(options);
+    etcd_kv_response_free(committed);
+    etcd_kv_txn_free(txn);
+}
+
 int main(void)
 {
     etcd_client *client = test_client();
@@ -124,6 +152,7 @@ int main(void)
     test_a_ready_future_outlives_its_watcher(client);
     test_a_blocking_call_gets_the_batch_of_an_untaken_future(client);
     test_a_batch_of_the_history(client);
+    test_a_watch_from_a_key_without_deletes(client);
     remove_test_kvs(client);
     FINE(etcd_client_close(client, 20000, &error));
     etcd_client_free(client);

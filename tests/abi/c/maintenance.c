@@ -139,6 +139,12 @@ static void test_snapshot(void)
     if (close(mkstemp(path)) != 0) bail_out("no temporary file");
     FINE(etcd_maintenance_snapshot(client, NULL, endpoint, path, note_progress, &received, &error));
     CHECK(stat(path, &file) == 0 && received > 0 && (uint64_t)file.st_size >= received, "the file has what was received");
+
+    /* No snapshot is sent and flushed to the disk within a millisecond. */
+    etcd_client *hasty = client_with_protocol(endpoint, 1, ETCD_PROTOCOL_V3);
+    CHECK_STATUS(ETCD_OK, etcd_maintenance_snapshot(hasty, NULL, endpoint, path, NULL, NULL, &error), &error, "beyond the request timeout");
+    FINE(etcd_client_close(hasty, PATIENCE_MS, &error));
+    etcd_client_free(hasty);
     unlink(path);
 }
 
@@ -195,6 +201,7 @@ int main(void)
     test_snapshot();
     test_delete_from_key();
     test_alarm();
+    FINE(etcd_client_close(client, PATIENCE_MS, &error));
     etcd_client_free(client);
     return checks_done();
 }

@@ -68,6 +68,28 @@ static void test_refusals(void)
     etcd_config_free(config);
 }
 
+/* The line must be new, so that a default cannot pass for the setter's work. */
+#define SETS(line, setter, value)                                                       \
+    do {                                                                                \
+        etcd_config *config = etcd_config_new();                                        \
+        int was_there = describes(config, (line));                                      \
+        FINE(setter(config, (value)));                                                  \
+        CHECK(!was_there && describes(config, (line)), "%s has its effect", #setter);   \
+        etcd_config_free(config);                                                       \
+    } while (0)
+
+static void test_each_setter_changes_its_own_setting(void)
+{
+    SETS("cluster_id = fedcba9876543210\n", etcd_config_set_cluster_id, 0xfedcba9876543210);
+    SETS("max_mirror_age = 7s\n", etcd_config_set_max_mirror_age_ms, 7000);
+    SETS("new_keys_as_set = true\n", etcd_config_set_new_keys_as_set, 1);
+    SETS("operation_label = true\n", etcd_config_set_operation_label, 1);
+    SETS("quorum_reads = false\n", etcd_config_set_quorum_reads, 0);
+    SETS("refuse_isolated = true\n", etcd_config_set_refuse_isolated, 1);
+    SETS("resend_sets = true\n", etcd_config_set_resend_sets, 1);
+    SETS("system_roots = false\n", etcd_config_set_system_roots, 0);
+}
+
 static void test_a_setting_reaches_etcd(void)
 {
     etcd_config *config = etcd_config_new();
@@ -118,6 +140,7 @@ int main(void)
     if (getenv("ETCD_ENDPOINTS") == NULL) bail_out("ETCD_ENDPOINTS is not set");
     test_every_name_refuses_a_bad_value();
     test_refusals();
+    test_each_setter_changes_its_own_setting();
     test_a_setting_reaches_etcd();
     test_filling_from_the_environment();
     return checks_done();
