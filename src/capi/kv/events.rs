@@ -18,7 +18,7 @@ use crate::capi::status::etcd_status;
 use crate::ffi::handle::{Handle, Object};
 use crate::ffi::{handle, out};
 
-/// A batch of an etcd_kv_watcher: the whole state, or all changes of one or more revisions, in order. Its key-values
+/// What an etcd_kv_watcher delivers: the whole state, or all changes of one or more revisions, in order. Its key-values
 /// are borrowed from it. Immutable: any number of threads may read it. Every accessor accepts NULL and then returns
 /// NULL, 0 or false, except etcd_kv_events_type.
 pub struct etcd_kv_events {
@@ -91,14 +91,14 @@ pub(crate) unsafe fn put(output: *mut *mut etcd_kv_events, events: &mut Events) 
     Ok(())
 }
 
-/// Returns true if the batch is the whole state, which replaces everything known before. Its events are puts, in the
+/// Returns true if the events are the whole state, which replaces everything known before. They are then puts, in the
 /// order of keys. Only a state can be empty.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_events_is_state(events: *const etcd_kv_events) -> bool {
     handle::borrow(events).is_some_and(|view| view.is_state)
 }
 
-/// Returns the revision up to which all changes were delivered with this batch. Another watch can start after it.
+/// Returns the revision up to which all changes were delivered with these events. Another watch can start after it.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_events_revision(events: *const etcd_kv_events) -> i64 {
     handle::borrow(events).map_or(0, |view| view.revision)
@@ -117,14 +117,14 @@ pub unsafe extern "C" fn etcd_kv_events_type(events: *const etcd_kv_events, inde
     handle::borrow(events).filter(|view| index < view.entries.len()).map_or(-1, |view| view.event_type(index))
 }
 
-/// Returns the key-value after an event, borrowed from the batch, or NULL if index is out of range. After a delete it
+/// Returns the key-value after an event, borrowed from `events`, or NULL if index is out of range. After a delete it
 /// has only the key and the mod revision.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_events_kv(events: *const etcd_kv_events, index: usize) -> *const etcd_kv {
     handle::borrow(events).and_then(|view| handle::element(&view.entries, index)).unwrap_or(ptr::null())
 }
 
-/// Returns the key-value before an event, borrowed from the batch. Returns NULL without
+/// Returns the key-value before an event, borrowed from `events`. Returns NULL without
 /// etcd_kv_watcher_options_set_prev_kv, in a state, if the key did not exist, if etcd has compacted the previous value,
 /// or if index is out of range.
 #[unsafe(no_mangle)]
@@ -134,7 +134,7 @@ pub unsafe extern "C" fn etcd_kv_events_prev_kv(events: *const etcd_kv_events, i
 }
 
 /// Returns all events in one block, like etcd_kv_response_packed, but with seven int64_t for each: the event's type,
-/// and then the six numbers of its key-value. Previous key-values are not in it. The block is borrowed from the batch.
+/// and then the six numbers of its key-value. Previous key-values are not in it. The block is borrowed from `events`.
 /// `len` may be NULL, and receives its size in bytes. Returns NULL if events is NULL or there is no memory for the block.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_events_packed(events: *const etcd_kv_events, len: *mut usize) -> *const c_char {
@@ -143,21 +143,21 @@ pub unsafe extern "C" fn etcd_kv_events_packed(events: *const etcd_kv_events, le
     block.map_or(ptr::null(), |block| block.as_ptr().cast())
 }
 
-/// Returns a batch that can outlive the original and its callback, or NULL if events is NULL. No data is copied. The
+/// Returns a handle that can outlive the original and its callback, or NULL if events is NULL. No data is copied. The
 /// caller frees it with etcd_kv_events_free.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_events_clone(events: *const etcd_kv_events) -> *mut etcd_kv_events {
     guard::infallible(ptr::null_mut(), || handle::borrow(events).cloned().map_or(ptr::null_mut(), handle::give))
 }
 
-/// Frees a batch. NULL and the argument of a callback are ignored. Needs no client. May be called from any thread.
+/// Frees the events. NULL and the argument of a callback are ignored. Needs no client. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_events_free(events: *mut etcd_kv_events) {
     guard::free(events)
 }
 
-/// Like etcd_future_take_response, for etcd_kv_watcher_next_async. If `events` is NULL, the batch is skipped. The
-/// caller frees it with etcd_kv_events_free.
+/// Like etcd_future_take_response, for etcd_kv_watcher_next_async. If `events` is NULL, they are skipped. The
+/// caller frees them with etcd_kv_events_free.
 ///
 /// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
 /// ETCD_ERR_FORKED or ETCD_ERR_PANIC.

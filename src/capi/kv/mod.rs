@@ -218,6 +218,7 @@ pub unsafe extern "C" fn etcd_kv_delete_async(
 /// keys that are certain to be put after it. The response is the same, but those keys keep their create revision, their
 /// version counts on, and watchers see only the put. This takes the right to read those keys, and more operations: by
 /// default etcd has room for 98 puts. A transaction that cannot be split is refused, and changes nothing.
+/// Commit its delete and its puts separately then.
 ///
 /// The user needs the permissions for all operations, also in nested transactions and in branches that do not run. For
 /// a client with a user, it takes another round trip to check those for a nested write, and for a get of a range in a

@@ -46,14 +46,14 @@ impl Owner for etcd_kv_watcher {
     }
 }
 
-/// Receives a batch or an error, as etcd_kv_watcher_next would return it. Exactly one of the two is not NULL. Both are
-/// valid only during the callback; use etcd_kv_events_clone to keep a batch. The rules of etcd_watch_fn apply.
+/// Receives events or an error, as etcd_kv_watcher_next would return them. Exactly one of the two is not NULL. Both are
+/// valid only during the callback; use etcd_kv_events_clone to keep the events. The rules of etcd_watch_fn apply.
 pub type etcd_kv_watch_fn =
     Option<unsafe extern "C" fn(user_data: *mut c_void, events: *const etcd_kv_events, error: *const etcd_error)>;
 
 /// Creates a watcher of `key`, or of the range that `options` describe. Both are copied, and options may be NULL. Returns
 /// at once, also while etcd is down. The caller frees the watcher with etcd_kv_watcher_free. May be called from any thread
-/// and inside callbacks.
+/// and inside callbacks. The user needs permission to read only the watched keys.
 ///
 /// Without a revision or a state in its options, the watch begins now, on the background thread. It misses no later write
 /// of this client, and no write of another client that follows etcd_kv_watcher_ready. Otherwise it sends nothing until
@@ -82,7 +82,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_new(
 }
 
 /// Waits until etcd has accepted the watch. After ETCD_OK no later change is missed, so call it before
-/// asking somebody else for a change. With etcd_kv_watcher_options_set_state it also reads the state. It takes no batch, and
+/// asking somebody else for a change. With etcd_kv_watcher_options_set_state it also reads the state. It takes no events, and
 /// may be called again, beside etcd_kv_watcher_next, and after etcd_kv_watcher_start. A NULL context means the client's
 /// request timeout.
 ///
@@ -107,10 +107,10 @@ pub unsafe extern "C" fn etcd_kv_watcher_ready_async(
     call::future(watcher, context, |watcher| Ok(watcher.ready()))
 }
 
-/// Waits for the next batch. If `events` is NULL, the batch is skipped. The caller frees it with etcd_kv_events_free. A
-/// NULL context waits without a limit.
+/// Waits for the state, or for the events of one or more revisions. If `events` is NULL, they are skipped. The caller
+/// frees them with etcd_kv_events_free. A NULL context waits without a limit.
 ///
-/// All changes of one revision come in one batch, in order, none twice and none missing, whichever member sends them.
+/// All changes of one revision come together, in order, none twice and none missing, whichever member sends them.
 /// Between calls about 8 MiB are buffered. A slower reader continues from etcd's history.
 ///
 /// Two losses can go unnoticed without etcd_kv_watcher_options_set_state. Before 3.4.36 and 3.5.18, etcd erases the
@@ -122,12 +122,13 @@ pub unsafe extern "C" fn etcd_kv_watcher_ready_async(
 /// ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION, ETCD_ERR_CLOSED, ETCD_ERR_FORKED and ETCD_ERR_PANIC are final: every
 /// later call returns the same error, unless its context has ended. After any other error, the next call continues at the
 /// same position, after a pause of up to 3 seconds. etcd_error_is_transient tells whether waiting can cure the error.
+/// A connection that is cut causes no error if the watcher can connect again.
 ///
 /// ETCD_ERR_API: etcd refused the watch or the login, or the history is lost and the watcher has no
 /// etcd_kv_watcher_options_set_state. After ETCD_API_COMPACTED, etcd_error_api_index is the last revision that is lost,
 /// after which a new watch can start. ETCD_API_FUTURE_REVISION means that the cluster has not reached the watcher's
 /// revision, or is another cluster.
-/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. No batch is lost.
+/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. No event is lost.
 /// ETCD_ERR_CLOSED: the watcher was stopped or the client closed, or the watcher was freed during the wait.
 /// ETCD_ERR_BUSY: another call waits for events, or etcd_kv_watcher_start has registered a callback.
 /// ETCD_ERR_CLUSTER: every endpoint failed in turn while the call waited.
@@ -149,12 +150,12 @@ pub unsafe extern "C" fn etcd_kv_watcher_next(
     })
 }
 
-/// Starts etcd_kv_watcher_next asynchronously; see etcd_kv_get_async. etcd_future_take_kv_events gives the batch. The
+/// Starts etcd_kv_watcher_next asynchronously; see etcd_kv_get_async. etcd_future_take_kv_events gives the events. The
 /// caller frees the future with etcd_future_free. Stopping or freeing the watcher ends the call with ETCD_ERR_CLOSED.
 ///
-/// The next call may start once this future is ready, cancelled, or freed without a callback. The batch of a future
-/// that is freed untaken comes with the next call. etcd_kv_watcher_next and a callback always get the oldest untaken
-/// batch; a ready future then has ETCD_ERR_ALREADY_TAKEN.
+/// The next call may start once this future is ready, cancelled, or freed without a callback. The events of a future
+/// that is freed untaken come with the next call. etcd_kv_watcher_next and a callback always get the oldest untaken
+/// events; a ready future then has ETCD_ERR_ALREADY_TAKEN.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_watcher_next_async(
     watcher: *mut etcd_kv_watcher,
@@ -163,7 +164,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_next_async(
     call::next_future(Kind::KvEvents, watcher, context, |watcher, context| watcher.start_next(Kind::KvEvents, context))
 }
 
-/// Starts the watch and calls `fn` with user_data for each batch and error, in order and never concurrently. It runs
+/// Starts the watch and calls `fn` with user_data for all events and errors, in order and never concurrently. It runs
 /// inside etcd_queue_poll on `queue`, or on the client's callback thread if queue is NULL. Does not wait: a watch from
 /// now on begins some time later, and etcd_kv_watcher_ready waits for that.
 ///
@@ -213,7 +214,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_stop(watcher: *mut etcd_kv_watcher, tim
 /// within a few seconds, unless etcd is busy with the history of this client's watches. Before 3.4.25 and 3.5.8, a
 /// watch that has resumed in the past or had a burst of events may follow only after its next event or etcd's periodic
 /// notification. Up to 3.4.30 and 3.5.12, so may all watches of the client after one has resumed in the past. It falls
-/// only with the state of a replaced cluster. The batch of a running callback counts inside that callback, and for
+/// only with the state of a replaced cluster. The events of a running callback count inside that callback, and for
 /// other threads after it.
 ///
 /// Returns 0 if watcher is NULL or was inherited through fork, and while the watch has no position yet. May be called
@@ -297,7 +298,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_range_end(
     })
 }
 
-/// Starts with the first change after `revision`, such as that of a response, a batch or an earlier watcher. By default
+/// Starts with the first change after `revision`, such as that of a response, of events or of an earlier watcher. By default
 /// the watch begins when etcd accepts it. A revision that the cluster has not reached counts as lost history.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or revision is 0 (which a failed get gives) or negative.
@@ -316,6 +317,8 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_after_revision(
 /// does not hold up the client's other watchers. A call refuses this option together with
 /// etcd_kv_watcher_options_set_after_revision.
 ///
+/// Do not resume with it: after a restore, it would wait instead of reporting the lost history.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or revision is 0 or negative.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_watcher_options_set_start_revision(
@@ -327,7 +330,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_start_revision(
     })
 }
 
-/// If `on` is nonzero, the first batch is the whole state (etcd_kv_events_is_state), and the changes follow without a
+/// If `on` is nonzero, the whole state comes first (etcd_kv_events_is_state), and the changes follow without a
 /// gap. The state comes again in place of an error if the history was compacted, the cluster was replaced, or one
 /// revision is too large. With etcd_kv_watcher_options_set_after_revision or etcd_kv_watcher_options_set_start_revision
 /// it comes only then. It is read page by page, so only memory limits its size. Default: 0.

@@ -53,7 +53,10 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_lease(options: *mut etcd_kv_put
 /// the revocation. A call refuses this option together with etcd_kv_put_options_set_lease or
 /// etcd_kv_put_options_set_ignore_lease.
 ///
-/// After the same client has put the key again, it revokes this lease once etcd shows it empty. So attach no other key to it.
+/// After the same client has put the key again, it revokes this lease once etcd shows it empty: during its next put with
+/// a TTL, or when it is closed. So attach no other key to it, and grant a lease yourself for several keys. The client
+/// remembers the leases of up to 100,000 keys. Those of other clients are left to expire, so a program that starts anew
+/// for each put should use a short TTL.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ttl_ms is 0 or negative.
 #[unsafe(no_mangle)]

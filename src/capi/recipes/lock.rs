@@ -231,6 +231,11 @@ pub unsafe extern "C" fn etcd_client_try_lock_async(
 /// a reader again while a writer waits. A reader's try fails if a writer holds the lock or waits for it, and etcd_error_kv
 /// is the oldest writer's key-value.
 ///
+/// A writer that crashes can leave half of an update, so write all keys in one transaction. A reader can fence its
+/// writes to etcd, and should check etcd_lock_status after reading, to know that it held the lock throughout. Go's
+/// concurrency.Mutex and `etcdctl lock` count as writers. Do not share a name with Go's experimental RWMutex, because the
+/// two do not reliably exclude each other.
+///
 /// A reader's key is the name, "/shared-", the lease in hexadecimal, a dash and a number. Every key below the name that does
 /// not begin like that counts as a writer's. A reader joins the queue only after the earlier writers of its session have
 /// joined it.
@@ -362,7 +367,7 @@ impl Owner for etcd_lock {
 /// Releases the lock. It is given up whatever the call returns: if etcd cannot be reached, the background thread
 /// removes its key as soon as it can. The caller still frees the lock. A NULL context means the client's request
 /// timeout, which also limits each request under another context. Do not pass the lock's own context, which this call
-/// ends.
+/// ends. Any thread may release a lock, and that also works while the store is full.
 ///
 /// The request is sent again if its member fails. A copy that finds the key gone cannot tell who has removed it, so
 /// ETCD_OK does not prove that the lock was held until now. Only a fenced write does.

@@ -21,7 +21,7 @@ use crate::ffi::{out, strings};
 /// an entry keeps its place, so one that holds the lock gets it again at once. That entry is written again: with `value`,
 /// or with its own value if that is NULL with length 0. A call that fails removes an entry that waits, and none that held
 /// the lock before. If etcd is out of reach for 3 more seconds, the entry stays until the lease ends or asks again. So does
-/// one whose request got no answer and reaches etcd after the call or the release. As with etcd's service, only one client may
+/// one whose request got no answer and reaches etcd after the call or the unlock. As with etcd's service, only one client may
 /// ask with a lease at a time, because its failed call would remove the entry of the other.
 ///
 /// The response has the store's revision, and one key-value with only its key, lease and create revision. `response` may

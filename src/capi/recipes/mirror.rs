@@ -53,7 +53,8 @@ unsafe fn inspect(mirror: *const etcd_mirror, default: i64, read: impl FnOnce(&M
 /// frees the mirror with etcd_mirror_free. Does not block. May be called from any thread and inside callbacks.
 ///
 /// In the background, the mirror reads the keys and then watches them. It retries after every failure, and reads all
-/// keys again if the history that it needs was compacted or the cluster was replaced.
+/// keys again if the history that it needs was compacted or the cluster was replaced. It is unrelated to
+/// `etcdctl make-mirror`, which copies keys to another cluster.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: client or mirror is NULL, or prefix is NULL with a length other than 0.
 /// ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
@@ -78,6 +79,7 @@ pub unsafe extern "C" fn etcd_mirror_new(
 /// write, pass the revision of its response. 0 waits for the first state. -1 asks etcd, and waits until the mirror has
 /// all that was committed before this call, so that a get after it is linearizable. That normally takes one or two
 /// round trips, which concurrent calls share. A NULL context means no limit. An outage does not end the wait.
+/// For a linearizable read of only a few keys, etcd_kv_get is quicker.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: mirror is NULL, or revision is less than -1.
 /// ETCD_ERR_CLUSTER, or the status of one endpoint: waiting cannot cure the cause, such as a wrong certificate.

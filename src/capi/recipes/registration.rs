@@ -46,7 +46,7 @@ impl Owner for etcd_registration {
 /// write the key.
 ///
 /// The first write replaces whatever is there. If another program overwrites the key later, the registration ends and
-/// leaves the key alone.
+/// leaves the key alone. It then no longer renews its lease.
 ///
 /// `ttl_ms` is how many milliseconds the key may outlast the process; see etcd_session_new. Key and value are copied. The
 /// caller frees the registration with etcd_registration_free. May be called from any thread and inside callbacks.

@@ -162,6 +162,10 @@ pub unsafe extern "C" fn etcd_session_lease(session: *const etcd_session) -> i64
 /// suspended; a Linux sandbox must allow CLOCK_BOOTTIME for the latter. A renewal counts only when a quorum has
 /// confirmed its leader. A loss is final. A lease that somebody revokes is noticed at the next renewal.
 ///
+/// The loss is reported a tenth of the TTL before the expiry for a TTL of up to 20 s, 2 s before it for one of up to
+/// 200 s, and otherwise a hundredth of the TTL before it. Renewals also fail when the user's password changes, so give
+/// the client the new one right away.
+///
 /// ETCD_ERR_LEASE_LOST: the session was lost or closed, or its client was closed.
 /// ETCD_ERR_CLOSED: the session was detached.
 /// ETCD_ERR_INVALID_ARGUMENT: session is NULL.

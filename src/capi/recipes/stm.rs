@@ -97,10 +97,12 @@ pub type etcd_kv_transact_fn = Option<
 /// its revision. The revisions and the version of such a value are 0. The call returns only when the commit has confirmed the
 /// value, even if `fn` changes nothing or gives up. If `fn` takes more than 100 ms, the others go on, and it runs again alone.
 /// They go on sooner if one before it has less than 400 ms left: after a quarter of that time.
+/// Watchers miss the values between two commits, and the key's version counts commits.
 ///
 /// Statuses as for etcd_kv_put, except ETCD_ERR_CONDITION, and:
 /// ETCD_ERR_INVALID_ARGUMENT: fn is NULL, lock is not a lock, or fn has returned a number that is no status.
 /// ETCD_ERR_DEADLINE_EXCEEDED: also if there were conflicts until the deadline. A distant client can keep losing to a near one.
+/// If that happens, have both take a lock.
 /// Any status that fn returns. Nothing was written.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_update(
