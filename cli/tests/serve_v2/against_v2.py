@@ -22,9 +22,9 @@ DIFFERENCES = {
     "index of a poll": ("gateway.md", "`X-Etcd-Index` can be a second old"),
     "actions of events": ("gateway.md", "The actions are `set`, `delete` and `expire`, `create` for an in-order key"),
     "ttl of an event": ("gateway.md", "is left out, as is always that of an event's `prevNode`"),
-    "created index": ("keys-api.md", "A set of an existing file keeps its created index"),
-    "in-order names": ("keys-api.md", "can be below the created index"),
-    "refresh of a directory": ("keys-api.md", "A refresh with the same TTL takes no index"),
+    "created index": ("keys-over-v3.md", "A set of an existing file keeps its created index"),
+    "in-order names": ("keys-over-v3.md", "can be below the created index"),
+    "refresh of a directory": ("keys-over-v3.md", "A refresh with the same TTL takes no index"),
 }
 EVENT_ACTIONS = {"create": "set", "update": "set", "compareAndSwap": "set", "compareAndDelete": "delete"}
 # These belong to HTTP itself.

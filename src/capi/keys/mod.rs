@@ -130,6 +130,8 @@ unsafe fn set(
 /// stands in the way, and nothing has changed: a key would outlast its directory, one such directory would lie inside
 /// another, or a change of its TTL meets more than 1000 keys without one or a key on the lease of a v3 program.
 /// ETCD_ERR_TIMEOUT with ETCD_NOT_APPLIED: over v3, others kept writing in a directory whose TTL was to change.
+/// ETCD_ERR_TIMEOUT with ETCD_APPLIED: over v3, the leader changed during a write with a TTL. The call then refreshes
+/// the key and returns the index of that refresh, and this status means that it could not.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_keys_set(
     client: *mut etcd_client,
@@ -250,7 +252,8 @@ unsafe fn create_in_order(
 
 /// Creates a key below `dir`, named after the server's index so that names sort in creation order. The response's node
 /// holds the name. `options` may be NULL. The request is retried on another endpoint only if the first endpoint cannot
-/// have applied it, so the library never creates a duplicate entry.
+/// have applied it, so the library never creates a duplicate entry. Over v3, the creates of one client in one directory
+/// take turns.
 ///
 /// Statuses as for etcd_keys_set.
 #[unsafe(no_mangle)]

@@ -339,7 +339,18 @@ pub unsafe extern "C" fn etcd_node_ttl(node: *const etcd_node) -> i64 {
 /// TTL back, or plan a renewal by it, but read the key again. Returns false for a node that has no TTL in the store.
 ///
 /// That happens only over v3, in an event, the previous node of a write, or a get without a quorum or without TTLs. Any
-/// other get fails instead, unless the node's lease has just ended.
+/// other get fails instead, unless the node's lease has just ended. The TTL is a guess:
+///
+/// - in a get with etcd_get_options_set_no_ttls, and in an event's previous node: always;
+/// - in a get without a quorum, or a resync: if its member has no leader, if the leader has not answered within about
+///   half a second or before the deadline, or if the key has expired or changed since the state that was read;
+/// - in a write's previous node: if the leader has not answered within half a second, or the write had to be sent
+///   again;
+/// - in an event's node: if its lease is gone, as for many past events, or the leader has not answered within 2
+///   seconds.
+///
+/// A get without a quorum can also show an older state of its key, with the TTL of that state. If a write overlaps a
+/// get, the TTL can be counted from that write.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_node_ttl_is_guessed(node: *const etcd_node) -> bool {
     read_node(node, false, |object, node| object.response.is_ttl_guessed(node))

@@ -154,14 +154,16 @@ pub unsafe extern "C" fn etcd_watcher_options_set_stream(options: *mut etcd_watc
 /// over v2 reads that name below a watched key, or else the watched key itself.
 /// The member has the remaining time to respond, but at least 500 ms. The first probe is sent no sooner than one second
 /// after the watch started on that member. On a busy store, probes are more frequent, up to five per second. With
-/// authentication enabled, each probe takes etcd a tenth of a second or more, so avoid very short timeouts.
+/// authentication enabled, each probe takes etcd a tenth of a second or more, so avoid very short timeouts. Over v2 a
+/// probe takes as long as a write, so raise the default if writes can take more than 3 seconds.
 ///
 /// Over v2, an idle watch also checks the history with a non-streaming request when the store's index has advanced. It
 /// therefore loses no event if its connection died silently, if its member stopped behind a URL that several members
 /// share, or if a proxy buffers streams. Up to 64 watches per client check at once; the others take turns. One extra
 /// request per client, a recursive watch of / at a future index, notifies the watches when the store has advanced by
 /// 200 changes. It is omitted if the user lacks permission. With a password, the watches of a client check about one
-/// per second, and more slowly if etcd is slow. Finding a missed event can then take longer than this timeout.
+/// per second, and more slowly if etcd is slow. Finding a missed event can then take longer than this timeout: a
+/// minute with 40 quiet watches. Without a password, that begins at about 400 quiet watches.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ms is negative.
 #[unsafe(no_mangle)]
