@@ -62,11 +62,11 @@
  * ETCD_ERR_NO_MEMORY and the process continues. Either nothing was sent, or the outcome says whether the write may have
  * been applied. The process aborts only if a small allocation (up to 64 KiB) fails.
  *
- * Errors. A context error (cancellation or deadline) takes precedence over all others. ETCD_ERR_CLUSTER means that no
- * endpoint returned a usable response; the error's list gives the reason for each. A status in the 400 range describes
- * a response: etcd refused the request, or the server is not etcd. For a write that must not be sent twice, a status
- * from 300 up describes the failure at its one endpoint. For every failed write, etcd_error_outcome reports whether it
- * was applied.
+ * Errors. A call that its context ends, by a cancellation or a deadline, returns the context's status, even if
+ * endpoints have failed before. ETCD_ERR_CLUSTER means that no endpoint returned a usable response; the error's list
+ * gives the reason for each. A status in the 400 range describes a response: etcd refused the request, or the server is
+ * not etcd. For a write that must not be sent twice, a status from 300 up describes the failure at its one endpoint.
+ * For every failed write, etcd_error_outcome reports whether it was applied.
  */
 
 #ifndef ETCD_CLIENT_H

@@ -32,6 +32,8 @@ pub type etcd_snapshot_fn = Option<unsafe extern "C" fn(user_data: *mut c_void, 
 /// endpoints receives the client's credentials only if the server there demands a user, and not in plain text if all
 /// the client's endpoints are encrypted.
 ///
+/// A call that names a member does not fail over. Name only servers that you trust with the credentials.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: client is NULL, or endpoint is not one URL.
 /// ETCD_ERR_API: etcd refused the request, as with ETCD_API_PERMISSION_DENIED.
 /// ETCD_ERR_CONNECT, ETCD_ERR_DNS, ETCD_ERR_TLS, ETCD_ERR_IO, ETCD_ERR_TIMEOUT, ETCD_ERR_HTTP_STATUS,
@@ -90,6 +92,9 @@ pub unsafe extern "C" fn etcd_future_take_member_status(
 /// does not apply. The call fails when the server has not answered a ping within 5 s; a proxy for HTTP/2 answers in its
 /// place. etcd carries on if the call ends. Requires the role root while authentication is enabled. A call with a token
 /// and no deadline first sends a read, and fails if that has no answer within 30 s: the member may be cut off.
+///
+/// Keep etcd's --grpc-keepalive-min-time at its default of 5 s or below. Otherwise etcd closes the connection when the
+/// client pings it during a long defragmentation.
 ///
 /// Statuses and `endpoint` as for etcd_maintenance_status.
 /// ETCD_ERR_INVALID_ARGUMENT: also if endpoint is NULL.

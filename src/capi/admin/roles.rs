@@ -185,6 +185,12 @@ unsafe fn grant(
 /// Either all prefixes are granted or, on failure, none. Over v3, however, a call that is interrupted between two
 /// prefixes may have granted the earlier ones; its outcome is then ETCD_MAYBE_APPLIED.
 ///
+/// Over v3, a user must be able to read what it writes. It needs no permission above its directory, which need not
+/// exist. A write can check only the names that its user may read, so it is not refused if a name above that directory
+/// is a file. With a single key, a get is denied while the key is missing, and a write can cost etcd a denied request
+/// first. That user can also put a file beside a directory of the same name, which hides the directory until the file
+/// is deleted.
+///
 /// Statuses as for etcd_auth_role_remove.
 /// ETCD_ERR_INVALID_ARGUMENT: also if the permission is unknown, if prefixes is NULL or empty (etcd would treat that as
 /// a new role), or if it contains an empty string (etcd would crash in every request that it checks against it).

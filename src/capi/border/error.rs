@@ -202,6 +202,15 @@ pub unsafe extern "C" fn etcd_error_api_index(error: *const etcd_error) -> u64 {
 
 /// Returns whether the write was applied: ETCD_NOT_APPLIED, ETCD_MAYBE_APPLIED or ETCD_APPLIED. Returns
 /// ETCD_NOT_APPLIED for a read and if error is NULL. After ETCD_ERR_PANIC, a read too may give ETCD_MAYBE_APPLIED.
+///
+/// A write that etcd refuses was not applied, unless the store is full. To retry after ETCD_MAYBE_APPLIED, give every
+/// try the same previous revision or index as its condition, also for a delete, whose late copy could remove a newer
+/// value. If a retry fails with ETCD_ERR_CONDITION and etcd_error_kv has a value that only you write, an earlier copy
+/// has passed. Another value proves nothing, because yours may have been overwritten. A condition that the key does not
+/// exist is weaker, because it holds again after a delete.
+///
+/// In the keys API, a second copy fails with ETCD_API_COMPARE_FAILED, or with ETCD_API_NODE_EXIST if it is a create. To
+/// check an in-order create, search the directory for its value.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_outcome(error: *const etcd_error) -> etcd_outcome {
     read(error, Outcome::NotApplied as i32, |text| Some(text.error.outcome() as i32))

@@ -88,6 +88,10 @@ pub unsafe extern "C" fn etcd_config_free(config: *mut etcd_config) {
 /// secrets out of the query, because it appears in messages and logs. user:password@ never appears there and is sent
 /// only to that endpoint; etcd_config_set_credentials takes precedence over it. Write a comma in a password as %2C.
 ///
+/// Use a port from etcd's --listen-client-urls. One from --listen-client-http-urls does not serve v3, and the peer port
+/// only seems to work up to etcd 3.5. A name is resolved for each new connection. If the name server fails, the client
+/// uses the addresses that it knew last. If a name has several addresses, the client stays with one until it fails.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: config or url is NULL, or a URL is invalid: it has a scheme other than http, https, unix
 /// or unixs, no host, neither scheme nor port, or a bad port; or url has spaces around it. None of the URLs is added. If
 /// no other endpoint was added, etcd_client_new fails with the same status and reports the reason.
@@ -99,11 +103,16 @@ pub unsafe extern "C" fn etcd_config_add_endpoint(config: *mut etcd_config, url:
 /// Sets the user name and password. Over v2 they are sent with every request as Basic authentication. Over v3 the
 /// client logs in, sends the token with every request and renews it when it expires. A login takes etcd 50 ms or
 /// more, which count towards the deadline of the call that needs it. After a call has given up, the login continues
-/// across later calls. Credentials are sent only to the client's endpoints (configured or found by a sync), never to
-/// other redirect targets, and are never logged. If both are NULL or empty, there are no credentials.
+/// across later calls. If both are NULL or empty, there are no credentials.
+///
+/// Credentials are sent to the client's endpoints (configured or found by a sync), and never to other redirect targets.
+/// A server that a maintenance call names or finds can get them too: see etcd_maintenance_status and
+/// etcd_maintenance_move_leader. Errors and logs do not contain them, unless a server echoes a password of fewer than 8
+/// bytes.
 ///
 /// While etcd has no authentication, the client goes on without a login. If it has a certificate too, a call over v3 asks
 /// again after one second, which needs a quorum, because etcd would otherwise take it for the certificate's user.
+/// Once authentication is turned on, that can still happen for a second to calls, and for about five to new watchers.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, a string is not UTF-8, the user name contains a colon (RFC 7617), or there
 /// is a password without a name. etcd_client_new then fails and reports the reason, unless a later call replaces the
@@ -207,6 +216,10 @@ pub unsafe extern "C" fn etcd_config_set_max_mirror_age_ms(config: *mut etcd_con
 /// sessions move there. That time grows if the member fails again soon after each return. An endpoint that a sync adds
 /// becomes the first choice of its share of the clients. etcd_client_set_endpoints keeps the pinned endpoint if it can.
 ///
+/// A balanced client needs an endpoint for each member, so it cannot balance behind one DNS name or proxy. It stays
+/// away from a member where it cannot log in, or whose connections keep closing. Its watches do not move behind
+/// grpc-proxy, while events are unread, or over v2 without an idle timeout.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the mode is unknown.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_selection_mode(
@@ -268,10 +281,8 @@ pub unsafe extern "C" fn etcd_config_set_keys_prefix(config: *mut etcd_config, p
 /// nothing outside the root. With the default, "", the key /a is stored as /a. Clients that share keys need the same
 /// root. The setting has no effect over v2.
 ///
-/// A v3 user whose permissions are limited to a prefix needs a root. A write checks every parent directory of its key
-/// up to the root, and is refused (API code 110) if it may not read one. Only a plain set of an existing key works
-/// without that check. `etcdctl role grant-permission ROLE readwrite /team/app/ --prefix=true` grants the permissions
-/// for the root "/team/app".
+/// `etcdctl role grant-permission ROLE readwrite /team/app/ --prefix=true` grants the permissions for the root
+/// "/team/app". A user who is limited to a directory needs no root: see etcd_auth_role_grant_kv.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config or root is NULL, or root is not UTF-8, is too long, or escapes the top level with
 /// "..". etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
@@ -390,6 +401,9 @@ pub unsafe extern "C" fn etcd_config_set_operation_label(config: *mut etcd_confi
 /// A proxy from the environment never reads a secret. If an http URL would be reached through one, a request with a
 /// password, a token or a value of the setting headers other than host is not sent. That endpoint then fails with
 /// ETCD_ERR_UNSUPPORTED. To send such requests through a proxy, name it here.
+///
+/// Unlike this library, etcdctl uses HTTPS_PROXY for http endpoints too. For v3, the proxy must allow CONNECT to etcd's
+/// port.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or url is not an http URL. etcd_client_new then fails and reports the
 /// reason, unless a later call replaces the setting. This prevents bypassing a proxy by mistake.

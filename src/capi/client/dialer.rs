@@ -58,6 +58,9 @@ pub type etcd_dial_fn = Option<
 /// `drop` may be NULL. It is called exactly once with user_data, on any thread: when neither this configuration nor a
 /// client created from it can call `fn` any more and every call of `fn` has returned, or when this call fails.
 ///
+/// If `fn` does TLS itself, the client's TLS settings do not apply. A write that fails after the application's relay
+/// has accepted it has the outcome ETCD_MAYBE_APPLIED.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_dialer(

@@ -24,6 +24,8 @@ use crate::ffi::{handle, out, strings};
 /// It uses the name servers, search list, timeout and attempts of /etc/resolv.conf. On Windows it uses the name servers
 /// of the active network adapters, without a search list.
 ///
+/// The records are read once. To follow changes, call it again and pass the result to etcd_client_set_endpoints.
+///
 /// ETCD_ERR_DNS: neither name has a usable record; the message gives the reason for each. On Windows, also if the
 /// system has no name server; etcd_discover_srv_at takes an explicit list.
 /// ETCD_ERR_INVALID_ARGUMENT: domain or endpoints is NULL, or domain and service name do not form a valid domain name.

@@ -41,6 +41,12 @@ pub type etcd_log_fn =
 /// called exactly once with user_data, when neither this configuration nor a client created from it can log any more,
 /// or when this call fails. The library never writes to stdout or stderr.
 ///
+/// `fn` runs inside the calls, so it delays all calls and renewals of its client. If it is slow, queue the messages.
+///
+/// While a failure lasts, its warning is repeated every 5 minutes, and when the cause changes. Something that keeps
+/// failing and recovering gets at most 5 warnings a minute. An endpoint is reported as "good again" only when the
+/// client next uses it.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the level is unknown.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_log(

@@ -61,8 +61,7 @@ impl Owner for etcd_client {
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: client is NULL, config is not a configuration, or a setter rejected a value that
 /// determines the client's destination or identity, such as a URL, a proxy or a certificate. The error gives the
-/// reason. A NULL endpoint, authority, keys prefix or root is not reported here, nor is one rejected endpoint or
-/// authority among several, so check the status of each setter.
+/// reason. One rejected endpoint or authority among several is not reported here, so check the status of those setters.
 /// ETCD_ERR_TLS: a CA or client certificate file is unreadable or unusable, or a key does not match its certificate.
 /// The error gives the file and the reason. If a client was created from `config` before fork(), the child instead
 /// logs a warning, and uses what that client last read until the files are usable.
@@ -102,6 +101,12 @@ pub unsafe extern "C" fn etcd_client_free(client: *mut etcd_client) {
 /// detached sessions. If etcd cannot be reached, it tries until shortly before the timeout, but no longer than the
 /// leases last. They then expire, which is no error. The same goes for its receipts, for at most a second, and for the
 /// leases that its writes with a TTL have left without a key. Freeing a client without closing it leaves those to expire.
+///
+/// Exit handlers and destructors may use the library, but cannot make blocking calls if exit was called inside a
+/// callback. The constructors and destructors of a plug-in may use it too. No thread can start there, so use blocking
+/// calls and numeric addresses, and give the close a timeout. At the exit of a process, Windows ends the client's
+/// thread before the destructors of a DLL run. Their calls then fail at their deadlines, and a close fails at once. On
+/// Linux, dlclose leaves the library loaded; docs/packaging.md says how macOS differs.
 ///
 /// ETCD_ERR_DEADLINE_EXCEEDED: work was still in progress when the timeout expired. The client is closed anyway.
 /// ETCD_ERR_INVALID_ARGUMENT: client is NULL, or timeout_ms is negative.
@@ -203,6 +208,9 @@ pub unsafe extern "C" fn etcd_client_set_token(
 /// Sets or replaces one of the "headers" of a running client, such as the authorization that a proxy wants. Call it before
 /// the old value expires. Every request from then on has it, and watches and sessions go on. A NULL or empty value removes
 /// the header. Both texts are copied. May be called from any thread and inside callbacks.
+///
+/// The value stays out of errors and logs, and does not follow a redirect to another server. A header that the
+/// protocols depend on, such as content-type, is refused. All headers together may have 8 KiB.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: client or name is NULL; the setting "headers" would refuse the name or the value; or it is
 /// authorization, and the client has a user name or a token. Nothing was changed.

@@ -20,6 +20,9 @@ use crate::ffi::strings;
 /// once. A relative path refers to the working directory at the time of this call, and one that begins with ~/ to the
 /// home directory. On Windows the slash may be a backslash.
 ///
+/// For `etcd --auto-tls`, add fixtures/client/cert.pem from its data directory. If you join files, end each with a
+/// newline, or the next certificate is ignored.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: config or path is NULL, or path is empty, is not UTF-8, or is PEM text instead of a path.
 /// If no authority was accepted, etcd_client_new then fails and reports the reason.
 #[unsafe(no_mangle)]
@@ -60,6 +63,9 @@ pub unsafe extern "C" fn etcd_config_set_system_roots(config: *mut etcd_config, 
 /// certificate is used. The key must be an RSA (2048, 3072 or 4096 bits), ECDSA (P-256, P-384, P-521) or Ed25519 key in
 /// PKCS#1, SEC1 or PKCS#8 format. A key in PKCS#8 may be encrypted, with the setting "key_password" as its password.
 /// etcd_client_new reads the files, and changed files are reloaded as described for etcd_config_add_ca_file.
+///
+/// An encrypted key must use PBES2: AES or 3DES, with PBKDF2 or scrypt. `openssl pkcs8 -topk8 -in old.pem -out key.pem`
+/// converts an older one, such as one with the line "Proc-Type: 4,ENCRYPTED".
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL; only cert_path is NULL; or a path is empty, is not UTF-8, or is PEM text
 /// instead of a path. etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
