@@ -372,7 +372,7 @@ std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& s
     return stream << log_level_name(level).data();
 }
 
-/// The version of the loaded library, such as "0.1.0"; ETCD_CLIENT_VERSION is that of the header. Static.
+/// The version of the loaded library, such as "1.2.3"; ETCD_CLIENT_VERSION is that of the header. Static.
 inline std::string_view library_version() noexcept
 {
     return etcd_version();

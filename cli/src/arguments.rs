@@ -129,8 +129,7 @@ pub struct Global {
     pub protocol: Option<String>,
     /// Over v3, work below this path
     ///
-    /// With /team/app, the key /a is /team/app/a. A user whose permissions are limited to a prefix needs it to create
-    /// and delete keys.
+    /// With /team/app, the key /a is /team/app/a.
     #[arg(long, global = true, value_name = "PATH", value_parser = filled_bytes())]
     pub v3_root: Option<OsString>,
     /// Print one JSON object on each line

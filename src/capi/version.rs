@@ -28,7 +28,7 @@ pub extern "C" fn etcd_version_number() -> u32 {
         | part(env!("CARGO_PKG_VERSION_PATCH"))
 }
 
-/// Returns the version of the loaded library, such as "0.1.0". The string is static and never NULL. May be called from
+/// Returns the version of the loaded library, such as "1.2.3". The string is static and never NULL. May be called from
 /// any thread.
 #[unsafe(no_mangle)]
 pub extern "C" fn etcd_version() -> *const c_char {

@@ -3,7 +3,7 @@ package etcd
 // #include <etcd_client.h>
 import "C"
 
-// Version is that of the loaded library, such as "0.1.0".
+// Version is that of the loaded library, such as "1.2.3".
 func Version() string { return C.GoString(C.etcd_version()) }
 
 // VersionNumber is the same as major * 65536 + minor * 256 + patch.

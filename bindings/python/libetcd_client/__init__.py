@@ -170,7 +170,7 @@ def build_info() -> str:
 
 
 def library_version() -> str:
-    """Of the loaded library, such as "0.1.0"."""
+    """Of the loaded library, such as "1.2.3"."""
     version: bytes = _lib.etcd_version()
     return version.decode()
 

@@ -60,7 +60,7 @@ require_relative "etcd_client/config"
 require_relative "etcd_client/client"
 
 module EtcdClient
-  # Of the loaded library, such as "0.1.0".
+  # Of the loaded library, such as "1.2.3".
   def self.library_version
     Native.etcd_version
   end

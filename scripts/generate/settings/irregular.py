@@ -122,7 +122,7 @@ OTHERS = [
     Other(
         MONITORING,
         "Log",
-        "Your function or logger receives [the log](troubleshooting.md#the-log), up to the level that you choose. "
+        "Your function or logger receives [the log](errors.md#the-log), up to the level that you choose. "
         "Python and Ruby use the logger's level. In Go the default is `LogWarn`.",
         {"C": "etcd_config_set_log etcd_config_set_log_on_queue", "C++": "log", "Python": "logger", "Ruby": "logger", "Go": "Log LogLevel"},
     ),
@@ -135,7 +135,7 @@ OTHERS = [
     Other(
         MONITORING,
         "Hook",
-        "Your functions run [before and after each call](operations.md#a-hook-around-each-call), for tracing.",
+        "Your functions run [before and after each call](production.md#a-hook-around-each-call), for tracing.",
         {"C": "etcd_config_set_hook etcd_config_set_lazy_futures", "C++": "hook", "Python": "hook",
          "Ruby": "before_call after_call", "Go": "Hook"},
     ),
@@ -145,8 +145,8 @@ OTHERS = [
 REMARKS = {
     "endpoints": "In Python and Ruby, you can also pass them as the client's first argument.",
     "wait_for_ready": "See [Waiting for etcd at start](production.md#waiting-for-etcd-at-start).",
-    "cluster_id": "See [An endpoint of another cluster](failover.md#an-endpoint-of-another-cluster).",
-    "selection": "See [Failover and retries](failover.md).",
+    "cluster_id": "See [An endpoint of another cluster](production.md#an-endpoint-of-another-cluster).",
+    "selection": "See [Balancing the load](production.md#balancing-the-load).",
     "proxy": "To use no proxy, call `no_proxy()` in C++. In Go write `none`, because an empty field keeps the default.",
     "headers": "Python, Ruby and Go also take a mapping. If a header's value contains a comma, set it by the name `headers.NAME`. "
     "To change one on a running client, call its `set_header`. See [Behind an ingress](production.md#behind-an-ingress).",
@@ -159,9 +159,9 @@ REMARKS = {
     "receipts": "See [Receipts](key-value.md#receipts).",
     "batch_reads": "See [Batching](key-value.md#batching). In Go, `NoBatchReads` turns it off.",
     "batch_writes": "See [Batching](key-value.md#batching).",
-    "max_mirror_age": "See [Mirrors](mirror.md).",
-    "quorum_reads": "See [Fresh and local reads](failover.md#fresh-and-local-reads). In Go, `LocalReads` turns it off.",
-    "operation_label": "See [Prometheus metrics](operations.md#prometheus-metrics).",
+    "max_mirror_age": "See [Mirrors](watching.md#mirrors).",
+    "quorum_reads": "See [Fresh and local reads](errors.md#fresh-and-local-reads). In Go, `LocalReads` turns it off.",
+    "operation_label": "See [Prometheus metrics](production.md#prometheus-metrics).",
 }
 
 # These have no setting.

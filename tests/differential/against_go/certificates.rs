@@ -26,7 +26,7 @@ enum Expected {
     OnlyWeAccept,
 }
 
-/// docs/guide/tls-and-auth.md lists every difference.
+/// docs/guide/limits.md lists every difference.
 #[rustfmt::skip]
 const SETS: &[(&str, Expected)] = &[
     ("plain", Accepted),

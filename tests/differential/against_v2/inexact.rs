@@ -1,4 +1,4 @@
-//! Where v3 cannot do what v2 does, and what happens then: the lists in docs/guide/keys-api.md.
+//! Where v3 cannot do what v2 does, and what happens then: the lists in docs/guide/keys-over-v3.md.
 
 use std::thread;
 

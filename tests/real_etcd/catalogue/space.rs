@@ -116,7 +116,7 @@ impl Space {
     }
 }
 
-/// What a test of the store expects over v2, or else what docs/guide/keys-api.md says that it gets over v3.
+/// What a test of the store expects over v2, or else what docs/guide/keys-over-v3.md says that it gets over v3.
 pub(crate) fn by_protocol<T>(over_v2: T, over_v3: T) -> T {
     if Api::of_this_run() == Api::V3 { over_v3 } else { over_v2 }
 }

@@ -1,4 +1,4 @@
-//! What docs/guide/production.md says about unused connections, seen from a C program.
+//! What docs/guide/limits.md says about unused connections, seen from a C program.
 
 use std::process::Command;
 use std::thread;

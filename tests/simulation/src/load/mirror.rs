@@ -54,7 +54,7 @@ pub(super) fn run(program: &Program, keys: Keys, renews_ms: Option<u64>) {
                 || machine::now() > catching_up.0 + MAX_CATCHING_UP;
             // A stream that has lost only its requests is left when its events pause, however late that is.
             let max_age = if program.trouble().has_silent_connections() { 2 * MAX_AGE } else { MAX_AGE };
-            // The reads that were planned for a faster link come late once: docs/guide/mirror.md.
+            // The reads that were planned for a faster link come late once: see etcd_mirror_age_ms.
             let round_trip = program.trouble().new_round_trip(MAX_AGE);
             // The time that the first state took comes on top, until a later read has confirmed it.
             let unconfirmed = first_state.filter(|(seen_at, _)| age > Some(machine::now() - *seen_at));
