@@ -3,22 +3,25 @@
 use std::ffi::{CStr, OsStr, c_char, c_int};
 use std::fs::File;
 use std::mem::MaybeUninit;
-use std::os::fd::{AsRawFd, BorrowedFd, FromRawFd, OwnedFd, RawFd};
+use std::os::fd::{AsRawFd, FromRawFd, OwnedFd, RawFd};
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::process::{Command, ExitStatus};
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicI32, Ordering};
 use std::{io, ptr, slice};
 
 use nix::errno::Errno;
 use nix::sys::signal::{SaFlags, SigAction, SigHandler, SigSet, Signal, sigaction};
-use nix::sys::termios::{LocalFlags, SetArg, tcgetattr, tcsetattr};
+use nix::sys::termios::{InputFlags, LocalFlags, SetArg, tcgetattr, tcsetattr};
 use nix::unistd::{Pid, getpid, getppid};
 
 use crate::signals::Signals;
 
 /// The descriptor of the terminal whose echo is off.
 static SILENT_TERMINAL: AtomicI32 = AtomicI32::new(-1);
+/// Its modes before the first prompt.
+static USUAL_MODES: OnceLock<libc::termios> = OnceLock::new();
 
 /// Runs `etcdc`, and returns its exit code.
 ///
@@ -89,18 +92,28 @@ pub fn is_ignored(signal: c_int) -> bool {
     }
 }
 
-/// Runs `read` while the terminal shows nothing that is typed. The echo also comes back if a signal ends the program.
+/// Runs `read` while the terminal takes a line and shows nothing of it. Its modes also come back if a signal ends the program.
 pub fn without_echo<T>(terminal: &File, read: impl FnOnce() -> io::Result<T>) -> io::Result<T> {
+    let mut modes = tcgetattr(terminal)?;
+    USUAL_MODES.get_or_init(|| modes.clone().into());
     SILENT_TERMINAL.store(terminal.as_raw_fd(), Ordering::SeqCst);
-    let handler = SigAction::new(SigHandler::Handler(end_with_echo), SaFlags::SA_RESETHAND, SigSet::empty());
+    modes.local_flags.remove(LocalFlags::ECHO);
+    modes.local_flags.insert(LocalFlags::ICANON | LocalFlags::ISIG);
+    modes.input_flags.insert(InputFlags::ICRNL);
+    // After Ctrl-Z the shell would turn the echo on, and leave it so for the rest of the password.
+    if let Some(suspend) = modes.control_chars.get_mut(libc::VSUSP) {
+        *suspend = libc::_POSIX_VDISABLE;
+    }
+
+    let handler = SigAction::new(SigHandler::Handler(restore_and_end), SaFlags::SA_RESETHAND, SigSet::empty());
     let mut former_actions = Vec::new();
     for number in Signals::Ending.numbers() {
         let signal = Signal::try_from(number)?;
         // SAFETY: the handler makes only calls that are safe in one.
         former_actions.push((signal, unsafe { sigaction(signal, &handler) }?));
     }
-    let result = set_echo(false).and_then(|()| read());
-    set_echo(true).ok();
+    let result = tcsetattr(terminal, SetArg::TCSANOW, &modes).map_err(io::Error::from).and_then(|()| read());
+    restore_modes();
     for (signal, action) in former_actions {
         // SAFETY: it was the signal's action before.
         unsafe { sigaction(signal, &action) }?;
@@ -108,16 +121,15 @@ pub fn without_echo<T>(terminal: &File, read: impl FnOnce() -> io::Result<T>) ->
     result
 }
 
-extern "C" fn end_with_echo(signal: c_int) {
-    set_echo(true).ok();
+extern "C" fn restore_and_end(signal: c_int) {
+    restore_modes();
     // SAFETY: it only sends the signal, which has its default action again.
     unsafe { libc::raise(signal) };
 }
 
-fn set_echo(on: bool) -> io::Result<()> {
-    // SAFETY: only `without_echo` and its handler come here, and that borrows the open terminal meanwhile.
-    let terminal = unsafe { BorrowedFd::borrow_raw(SILENT_TERMINAL.load(Ordering::SeqCst)) };
-    let mut modes = tcgetattr(terminal)?;
-    modes.local_flags.set(LocalFlags::ECHO, on);
-    Ok(tcsetattr(terminal, SetArg::TCSANOW, &modes)?)
+fn restore_modes() {
+    if let Some(modes) = USUAL_MODES.get() {
+        // SAFETY: the call only reads `modes`.
+        unsafe { libc::tcsetattr(SILENT_TERMINAL.load(Ordering::SeqCst), libc::TCSANOW, modes) };
+    }
 }

@@ -72,6 +72,11 @@ etcdc ctl --user 'root:a b' --password '' get k; expect_code 0
     # So it does after any other signal.
     on_terminal '"$ETCDC" ctl --user root get k & while stty -a | grep -q " echo "; do :; done; kill $!; wait; stty -a'
     expect_out_has " echo "
+    # A raw terminal still ends the line with Enter, and gets its modes back. Ctrl-Z would let the shell turn the echo on.
+    on_terminal 'stty -icanon -icrnl -echo; "$ETCDC" ctl --user root get k; echo "code $?"; stty -a' 'Password of root: ' $'a b\r'
+    expect_out_has "code 0"; expect_out_has " -echo "; expect_out_has " -icanon "
+    on_terminal '"$ETCDC" ctl --user root get k & while stty -a | grep -q " echo "; do :; done; stty -a; kill $!; wait'
+    expect_out_has "susp = <undef>"
     # Ctrl-D gives up. The line of stdin must not become somebody's password.
     on_terminal 'echo data | { "$ETCDC" ctl --user root get k; cat; }' 'Password of root: ' $'\x04'
     expect_out_has "cannot be read from the terminal"; expect_out_has data
