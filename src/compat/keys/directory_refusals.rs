@@ -10,10 +10,9 @@ use crate::v3::refusal_code::RefusalCode;
 
 pub fn key_outlasts_directory(call: KeysCall<'_>, directory: &[u8], seconds: i64) -> AttemptError {
     unsupported(format!(
-        "over v3 a key cannot have a longer TTL than its directory, and {} has {seconds} s; give {} at most that, or no TTL, \
-         so that it expires with the directory",
-        name_of(call, directory),
-        own_name(call)
+        "over v3 a key cannot have a longer TTL than its directory, and {} has {seconds} s; give the key at most that, or no \
+         TTL, so that it expires with the directory",
+        name_of(call, directory)
     ))
 }
 
@@ -28,10 +27,9 @@ pub fn directory_ends_first(call: KeysCall<'_>, file: &[u8], seconds: i64) -> At
 
 pub fn inside_another(call: KeysCall<'_>, outer: &[u8]) -> AttemptError {
     unsupported(format!(
-        "over v3 a directory cannot have a TTL inside another that has one, and {} has; leave out the TTL of {}, so that it \
-         expires with that directory",
-        name_of(call, outer),
-        own_name(call)
+        "over v3 a directory cannot have a TTL inside another that has one, and {} has; leave out the TTL, so that the \
+         inner directory expires with that one",
+        name_of(call, outer)
     ))
 }
 
