@@ -5,4 +5,6 @@ set -euo pipefail
 . "$(dirname "$0")/serve_v2/start.sh"
 
 start_store --members 1
+# Bash would report the member that the test kills.
+disown -a
 run_tests polls

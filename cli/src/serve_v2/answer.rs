@@ -55,6 +55,11 @@ pub fn with_index(mut answer: Answer, index: u64) -> Answer {
     answer
 }
 
+/// 0 if it has none.
+pub fn index_of(answer: &Answer) -> u64 {
+    answer.headers().get(INDEX).and_then(|index| index.to_str().ok()?.parse().ok()).unwrap_or(0)
+}
+
 pub fn with_cluster_id(mut answer: Answer, id: Option<u64>) -> Answer {
     if let Some(id) = id.and_then(|id| HeaderValue::try_from(format!("{id:x}")).ok()) {
         answer.headers_mut().insert(CLUSTER_ID, id);

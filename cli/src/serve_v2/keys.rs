@@ -40,6 +40,8 @@ async fn try_answer(gateway: &Gateway, request: Request<Incoming>) -> Result<Ans
     let caller = unless_stopping(gateway, gateway.logins.caller(head.headers.get(AUTHORIZATION))).await?;
     let result = perform(gateway, &caller, &key, operation).await;
     let answer = result.unwrap_or_else(|refusal| refusal.into_answer(None));
+    // The caller may poll after this index.
+    caller.topics.timeline.on_index(answer::index_of(&answer));
     Ok(answer::with_cluster_id(answer, caller.client.cluster_id()))
 }
 

@@ -41,6 +41,10 @@ def wait_until(condition):
     return result
 
 
+def is_frozen(pid):
+    return all("T (stopped)" in status.read_text() for status in Path(f"/proc/{pid}/task").glob("*/status"))
+
+
 def encoded(text):
     return base64.b64encode(text.encode()).decode()
 

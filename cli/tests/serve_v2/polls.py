@@ -1,6 +1,12 @@
-"""Long polls and streams. The classes run in the order of their names, and only the last one compacts the store."""
+"""Long polls and streams. The classes run in the order of their names, and only the last two change the store's history."""
 
-from gateway import Case, etcd, wait_until
+import os
+import shutil
+import signal
+import subprocess
+from pathlib import Path
+
+from gateway import PIDS, SCRATCH, Case, etcd, is_frozen, wait_until
 
 HISTORY_IS_GONE = (400, 401)
 
@@ -155,6 +161,14 @@ class Sharing(Polls):
         self.assertEqual(self.ask("/shared", index).node["value"], "first")
         self.assertEqual(etcd.watchers(), watchers)
 
+    def test_a_poll_does_not_read_through_the_backlog_of_another(self):
+        indexes = [etcd.commit({"/lagging": str(number)}) for number in range(1100)]
+        wait_until(lambda: etcd.watchers() == 0)
+        self.assertEqual(self.ask("/lagging", indexes[0]).node["value"], "0")
+        watchers = etcd.watchers()
+        self.assertEqual(self.ask("/lagging", indexes[-1]).node["value"], "1099")
+        self.assertGreater(etcd.watchers(), watchers)
+
     def test_the_others_go_on_when_the_first_poll_leaves(self):
         polls = [self.poll(self.gateway, "/leaving") for _ in range(3)]
         polls[0].close()
@@ -183,3 +197,35 @@ class WithCompaction(Polls):
         for poll in polls:
             self.assert_is_cut(poll)
         self.assertEqual(self.ask("/overtaken", indexes[0]).error, HISTORY_IS_GONE)
+
+
+class WithRestore(Polls):
+    def back_up(self):
+        os.kill(PIDS[0], signal.SIGSTOP)
+        wait_until(lambda: is_frozen(PIDS[0]))
+        shutil.copytree(SCRATCH / "m0.etcd", SCRATCH / "backup")
+        os.kill(PIDS[0], signal.SIGCONT)
+
+    def restore(self):
+        command_line = Path(f"/proc/{PIDS[0]}/cmdline")
+        command = command_line.read_text().replace("m0.etcd", "backup").split("\0")[:-1]
+        os.kill(PIDS[0], signal.SIGKILL)
+        wait_until(lambda: not command_line.exists())
+        member = self.enterContext(subprocess.Popen(command, stderr=subprocess.DEVNULL))
+        self.addCleanup(member.kill)
+        wait_until(lambda: self.gateway.get("/restored").status == 200)
+
+    def test_nothing_that_was_undone_is_served_or_waited_for(self):
+        kept = etcd.commit({"/restored": "kept"})
+        self.back_up()
+        indexes = [etcd.commit({"/restored": "undone"}) for _ in range(5)]
+        self.assertEqual(self.ask("/restored", indexes[0]).node["value"], "undone")
+        waiting = self.poll(self.gateway, "/unchanged", waitIndex=indexes[-1] + 1)
+        self.restore()
+
+        fresh = self.poll(self.gateway, "/restored")
+        self.assert_is_cut(waiting)
+        answer = self.ask("/unchanged", indexes[-1] + 1)
+        self.assertEqual((answer.error, answer.json["index"]), (HISTORY_IS_GONE, kept))
+        etcd.commit({"/restored": "new"})
+        self.assertEqual(fresh.answer().node["value"], "new")

@@ -3,13 +3,8 @@
 import os
 import signal
 import socket
-from pathlib import Path
 
-from gateway import FORM, MIB, PATIENCE, PIDS, Case, etcd, wait_until
-
-
-def is_frozen(pid):
-    return all("T (stopped)" in status.read_text() for status in Path(f"/proc/{pid}/task").glob("*/status"))
+from gateway import FORM, MIB, PATIENCE, PIDS, Case, etcd, is_frozen, wait_until
 
 
 def refuses_connections(gateway):

@@ -6,9 +6,13 @@ use std::time::Instant;
 use etcd_client::keys::Watcher;
 use etcd_client::{Error, ErrorKind, Result};
 use tokio::sync::{Notify, OnceCell};
+use tokio_util::sync::CancellationToken;
 
 use super::history::{Event, History, Place};
 use crate::serve_v2::lock;
+
+/// The most revisions that a poll reads through for others, rather than start a watcher of its own.
+const MAX_BACKLOG: u64 = 1000;
 
 pub struct Feed {
     watcher: tokio::sync::Mutex<Watcher>,
@@ -16,30 +20,46 @@ pub struct Feed {
     ready: OnceCell<()>,
     state: Mutex<State>,
     changed: Notify,
+    /// Cancelled when its events have been undone.
+    era: CancellationToken,
 }
 
 struct State {
     history: History,
     /// Why the watcher has ended.
     failure: Option<Error>,
+    /// Whether the watcher may have a backlog. It has none once a read has had to wait.
+    is_behind: bool,
     /// When a poll last left it.
     used_at: Instant,
 }
 
 impl Feed {
-    pub fn new(watcher: Watcher, after_index: u64, is_ready: bool) -> Feed {
+    pub fn new(watcher: Watcher, after_index: u64, is_ready: bool, era: CancellationToken) -> Feed {
         Feed {
+            era,
             watcher: tokio::sync::Mutex::new(watcher),
             ready: if is_ready { OnceCell::from(()) } else { OnceCell::new() },
-            state: Mutex::new(State { history: History::after(after_index), failure: None, used_at: Instant::now() }),
+            state: Mutex::new(State {
+                history: History::after(after_index),
+                failure: None,
+                is_behind: !is_ready,
+                used_at: Instant::now(),
+            }),
             changed: Notify::new(),
         }
     }
 
-    /// The earliest place that a new poll can have here. None if the watcher has ended.
-    pub fn start(&self) -> Option<Place> {
-        let state = lock(&self.state);
-        if state.failure.is_none() { Some(state.history.start()) } else { None }
+    /// Whether a new poll may join it.
+    pub fn is_usable(&self) -> bool {
+        !self.era.is_cancelled() && lock(&self.state).failure.is_none()
+    }
+
+    /// Where its history begins, if a poll can be served from `place` on without reading a long backlog first.
+    pub fn start_for(&self, place: Place) -> Option<Place> {
+        let State { history, is_behind, .. } = &*lock(&self.state);
+        let is_far = *is_behind && place.after_index.saturating_sub(history.end().after_index) > MAX_BACKLOG;
+        if history.start() <= place && !is_far { Some(history.start()) } else { None }
     }
 
     pub fn used_at(&self) -> Instant {
@@ -91,7 +111,9 @@ impl Feed {
 
     async fn read(&self) -> Result<()> {
         let mut watcher = self.watcher.lock().await;
-        let event = match watcher.next().await {
+        let next = watcher.next().start();
+        lock(&self.state).is_behind = next.is_ready();
+        let event = match next.await {
             Ok(event) => event,
             Err(error) => return self.unless_final(Err(error)),
         };

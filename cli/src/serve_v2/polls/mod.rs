@@ -1,5 +1,5 @@
 //! Long polls. Those of one caller and key are a `topic.rs`, and share its watchers. Each watcher is a `feed.rs`, which keeps
-//! its latest events in a `history.rs`.
+//! its latest events in a `history.rs`. `timeline.rs` notices that the cluster has been restored.
 //!
 //! Two rules shape the answers. Go's client crashes on an error that follows the head, so from then on a failure cuts the
 //! connection. And a client goes on after the index of its event, so it would lose the other events of that revision. It gets
@@ -7,6 +7,7 @@
 
 mod feed;
 mod history;
+mod timeline;
 mod topic;
 
 use std::io;
@@ -21,6 +22,7 @@ use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 use self::history::Event;
+use self::timeline::Timeline;
 pub use self::topic::Topics;
 use self::topic::{Cursor, Topic};
 use super::Gateway;
@@ -40,29 +42,38 @@ pub struct Poll {
 
 pub async fn answer(gateway: &Gateway, caller: &Arc<Caller>, key: &str, poll: Poll) -> Result<Answer, Refusal> {
     let topic = caller.topics.of(key, poll.recursive);
+    let timeline = &caller.topics.timeline;
     // Polls of one topic take turns at its reads, each of which may time out.
     let limit = caller.client.request_timeout().unwrap_or(Duration::MAX);
     let is_late = |_| Refusal::unavailable("the cluster has not accepted the watch in time");
-    let (mut cursor, index) = timeout(limit, fix_position(topic, poll.wait_index)).await.map_err(is_late)??;
+    let (mut cursor, index) =
+        timeout(limit, fix_position(topic, timeline, poll.wait_index)).await.map_err(is_late)??;
     let first = cursor.next().now_or_never().transpose()?;
     let index = index.max(first.as_ref().map_or(0, Event::index));
     if let Some(event) = first.as_ref().filter(|event| event.more_follow && !poll.stream) {
         let cause = format!("index {} has several events; read the keys again", event.index());
         return Err(Refusal::history_is_gone(cause, index));
     }
-    let body =
-        Body { _caller: caller.clone(), cursor, first, is_stream: poll.stream, stopping: gateway.stopping.clone() };
+    let body = Body {
+        _caller: caller.clone(),
+        cursor,
+        first,
+        is_stream: poll.stream,
+        stopping: gateway.stopping.clone(),
+        era: timeline.era(),
+    };
     let frames = stream::try_unfold(Some(body), Body::next_frame);
     Ok(answer::with_index(answer::stream(frames.boxed()), index))
 }
 
 /// Also returns the store's index.
-async fn fix_position(topic: Arc<Topic>, wait_index: u64) -> Result<(Cursor, u64), Refusal> {
+async fn fix_position(topic: Arc<Topic>, timeline: &Timeline, wait_index: u64) -> Result<(Cursor, u64), Refusal> {
     if wait_index == 0 {
         let index = topic.read_index().await?;
         return Ok((Cursor::from_now(topic, index)?, index));
     }
-    let is_too_far = |index: u64| wait_index > index.saturating_add(MAX_LEAD);
+    let is_too_far =
+        |index: u64| wait_index > index.saturating_add(MAX_LEAD) || timeline.is_undone(wait_index - 1, index);
     let mut index = topic.recent_index().await?;
     if is_too_far(index) {
         index = topic.read_index().await?;
@@ -82,6 +93,7 @@ struct Body {
     first: Option<Event>,
     is_stream: bool,
     stopping: CancellationToken,
+    era: CancellationToken,
 }
 
 impl Body {
@@ -102,7 +114,8 @@ impl Body {
     /// Waits through an outage, as the watcher does.
     async fn next_event(&mut self) -> io::Result<Event> {
         loop {
-            match self.stopping.run_until_cancelled(self.cursor.next()).await {
+            let next = self.era.run_until_cancelled(self.cursor.next());
+            match self.stopping.run_until_cancelled(next).await.flatten() {
                 Some(Ok(event)) => return Ok(event),
                 Some(Err(error)) if feed::is_passing(&error) => {}
                 Some(Err(_)) | None => return Err(io::ErrorKind::ConnectionAborted.into()),

@@ -7,9 +7,11 @@ use std::time::{Duration, Instant};
 
 use etcd_client::keys::WatchOptions;
 use etcd_client::{Client, Result};
+use tokio_util::sync::CancellationToken;
 
 use super::feed::Feed;
 use super::history::{Event, Place};
+use super::timeline::Timeline;
 use crate::serve_v2::lock;
 
 /// How long a watcher stays after its last poll. A new one would wait up to 100 ms for etcd's history.
@@ -27,17 +29,24 @@ struct Subject {
 pub struct Topics {
     client: Client,
     all: Mutex<HashMap<Subject, Arc<Topic>>>,
+    pub timeline: Arc<Timeline>,
 }
 
 impl Topics {
     pub fn new(client: Client) -> Topics {
-        Topics { client, all: Mutex::default() }
+        Topics { client, all: Mutex::default(), timeline: Arc::default() }
     }
 
     pub(super) fn of(&self, key: &str, recursive: bool) -> Arc<Topic> {
         let new = |subject: &Subject| {
             let client = self.client.clone();
-            Arc::new(Topic { client, subject: subject.clone(), index: Default::default(), feeds: Mutex::default() })
+            Arc::new(Topic {
+                client,
+                timeline: self.timeline.clone(),
+                subject: subject.clone(),
+                last_reading: Default::default(),
+                feeds: Mutex::default(),
+            })
         };
         lock(&self.all).entry(Subject { key: key.to_owned(), recursive }).or_insert_with_key(new).clone()
     }
@@ -54,34 +63,42 @@ impl Topics {
 
 pub struct Topic {
     client: Client,
+    timeline: Arc<Timeline>,
     subject: Subject,
-    /// The last index that was read, and when.
-    index: tokio::sync::Mutex<Option<(u64, Instant)>>,
+    last_reading: tokio::sync::Mutex<Option<Reading>>,
     feeds: Mutex<Vec<Arc<Feed>>>,
+}
+
+struct Reading {
+    index: u64,
+    read_at: Instant,
+    era: CancellationToken,
 }
 
 impl Topic {
     pub async fn read_index(&self) -> Result<u64> {
-        self.client.keys().watch_index(&self.subject.key, self.subject.recursive).await
+        self.timeline.check(self.client.keys().watch_index(&self.subject.key, self.subject.recursive)).await
     }
 
     pub async fn recent_index(&self) -> Result<u64> {
-        let mut last = self.index.lock().await;
-        if let Some((index, read_at)) = *last
-            && read_at.elapsed() < MAX_INDEX_AGE
+        let mut last = self.last_reading.lock().await;
+        if let Some(reading) = &*last
+            && reading.read_at.elapsed() < MAX_INDEX_AGE
+            && !reading.era.is_cancelled()
         {
-            return Ok(index);
+            return Ok(reading.index);
         }
         let index = self.read_index().await?;
-        *last = Some((index, Instant::now()));
+        *last = Some(Reading { index, read_at: Instant::now(), era: self.timeline.era() });
         Ok(index)
     }
 
     /// The feed that begins nearest before the place, or else a new one.
     fn feed_for(&self, place: Place, has_history: bool) -> Result<Arc<Feed>> {
         let mut feeds = lock(&self.feeds);
-        feeds.retain(|feed| feed.start().is_some());
-        if let Some(feed) = feeds.iter().filter(|feed| feed.start() <= Some(place)).max_by_key(|feed| feed.start()) {
+        feeds.retain(|feed| feed.is_usable());
+        let fitting = feeds.iter().filter_map(|feed| Some((feed.start_for(place)?, feed)));
+        if let Some((_, feed)) = fitting.max_by_key(|(start, _)| *start) {
             return Ok(feed.clone());
         }
         let options = WatchOptions::new()
@@ -89,7 +106,7 @@ impl Topic {
             .after_index(place.after_index)
             .await_history(has_history);
         let watcher = self.client.keys().watch_with(&self.subject.key, &options)?;
-        let feed = Arc::new(Feed::new(watcher, place.after_index, !has_history));
+        let feed = Arc::new(Feed::new(watcher, place.after_index, !has_history, self.timeline.era()));
         feeds.push(feed.clone());
         Ok(feed)
     }
@@ -109,7 +126,7 @@ impl Cursor {
         Ok(Cursor { feed: topic.feed_for(place, false)?, topic, place })
     }
 
-    /// Returns when `next` has at hand what is due from the history: an event, or the error that it is gone.
+    /// If it needs a new watcher, it returns when `next` has at hand what is due: an event, or the error that it is gone.
     pub async fn after(topic: Arc<Topic>, index: u64) -> Result<Cursor> {
         let place = Place::after(index);
         let cursor = Cursor { feed: topic.feed_for(place, true)?, topic, place };
@@ -122,6 +139,7 @@ impl Cursor {
         loop {
             if let Some(event) = self.feed.next(self.place).await? {
                 self.place = event.past();
+                self.topic.timeline.on_index(event.index());
                 return Ok(event);
             }
             self.feed = self.topic.feed_for(self.place, false)?;
