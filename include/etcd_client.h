@@ -131,11 +131,11 @@
  * ETCD_ERR_NO_MEMORY and the process continues. Either nothing was sent, or the outcome says whether the write may have
  * been applied. The process aborts only if a small allocation (up to 64 KiB) fails.
  *
- * Errors. A context error (cancellation or deadline) takes precedence over all others. ETCD_ERR_CLUSTER means that no
- * endpoint returned a usable response; the error's list gives the reason for each. A status in the 400 range describes
- * a response: etcd refused the request, or the server is not etcd. For a write that must not be sent twice, a status
- * from 300 up describes the failure at its one endpoint. For every failed write, etcd_error_outcome reports whether it
- * was applied.
+ * Errors. A call that its context ends, by a cancellation or a deadline, returns the context's status, even if
+ * endpoints have failed before. ETCD_ERR_CLUSTER means that no endpoint returned a usable response; the error's list
+ * gives the reason for each. A status in the 400 range describes a response: etcd refused the request, or the server is
+ * not etcd. For a write that must not be sent twice, a status from 300 up describes the failure at its one endpoint.
+ * For every failed write, etcd_error_outcome reports whether it was applied.
  */
 
 #ifndef ETCD_CLIENT_H
@@ -399,6 +399,15 @@ ETCD_API uint64_t etcd_error_api_index(const struct etcd_error *error);
 /**
  * Returns whether the write was applied: ETCD_NOT_APPLIED, ETCD_MAYBE_APPLIED or ETCD_APPLIED. Returns
  * ETCD_NOT_APPLIED for a read and if error is NULL. After ETCD_ERR_PANIC, a read too may give ETCD_MAYBE_APPLIED.
+ *
+ * A write that etcd refuses was not applied, unless the store is full. To retry after ETCD_MAYBE_APPLIED, give every
+ * try the same previous revision or index as its condition, also for a delete, whose late copy could remove a newer
+ * value. If a retry fails with ETCD_ERR_CONDITION and etcd_error_kv has a value that only you write, an earlier copy
+ * has passed. Another value proves nothing, because yours may have been overwritten. A condition that the key does not
+ * exist is weaker, because it holds again after a delete.
+ *
+ * In the keys API, a second copy fails with ETCD_API_COMPARE_FAILED, or with ETCD_API_NODE_EXIST if it is a create. To
+ * check an in-order create, search the directory for its value.
  */
 ETCD_API etcd_outcome etcd_error_outcome(const struct etcd_error *error);
 
@@ -682,6 +691,10 @@ ETCD_API void etcd_config_free(struct etcd_config *config);
  * secrets out of the query, because it appears in messages and logs. user:password@ never appears there and is sent
  * only to that endpoint; etcd_config_set_credentials takes precedence over it. Write a comma in a password as %2C.
  *
+ * Use a port from etcd's --listen-client-urls. One from --listen-client-http-urls does not serve v3, and the peer port
+ * only seems to work up to etcd 3.5. A name is resolved for each new connection. If the name server fails, the client
+ * uses the addresses that it knew last. If a name has several addresses, the client stays with one until it fails.
+ *
  * ETCD_ERR_INVALID_ARGUMENT: config or url is NULL, or a URL is invalid: it has a scheme other than http, https, unix
  * or unixs, no host, neither scheme nor port, or a bad port; or url has spaces around it. None of the URLs is added. If
  * no other endpoint was added, etcd_client_new fails with the same status and reports the reason.
@@ -692,11 +705,16 @@ ETCD_API etcd_status etcd_config_add_endpoint(struct etcd_config *config, const 
  * Sets the user name and password. Over v2 they are sent with every request as Basic authentication. Over v3 the
  * client logs in, sends the token with every request and renews it when it expires. A login takes etcd 50 ms or
  * more, which count towards the deadline of the call that needs it. After a call has given up, the login continues
- * across later calls. Credentials are sent only to the client's endpoints (configured or found by a sync), never to
- * other redirect targets, and are never logged. If both are NULL or empty, there are no credentials.
+ * across later calls. If both are NULL or empty, there are no credentials.
+ *
+ * Credentials are sent to the client's endpoints (configured or found by a sync), and never to other redirect targets.
+ * A server that a maintenance call names or finds can get them too: see etcd_maintenance_status and
+ * etcd_maintenance_move_leader. Errors and logs do not contain them, unless a server echoes a password of fewer than 8
+ * bytes.
  *
  * While etcd has no authentication, the client goes on without a login. If it has a certificate too, a call over v3 asks
  * again after one second, which needs a quorum, because etcd would otherwise take it for the certificate's user.
+ * Once authentication is turned on, that can still happen for a second to calls, and for about five to new watchers.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL, a string is not UTF-8, the user name contains a colon (RFC 7617), or there
  * is a password without a name. etcd_client_new then fails and reports the reason, unless a later call replaces the
@@ -780,6 +798,10 @@ ETCD_API etcd_status etcd_config_set_max_mirror_age_ms(struct etcd_config *confi
  * sessions move there. That time grows if the member fails again soon after each return. An endpoint that a sync adds
  * becomes the first choice of its share of the clients. etcd_client_set_endpoints keeps the pinned endpoint if it can.
  *
+ * A balanced client needs an endpoint for each member, so it cannot balance behind one DNS name or proxy. It stays
+ * away from a member where it cannot log in, or whose connections keep closing. Its watches do not move behind
+ * grpc-proxy, while events are unread, or over v2 without an idle timeout.
+ *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the mode is unknown.
  */
 ETCD_API
@@ -821,10 +843,8 @@ ETCD_API etcd_status etcd_config_set_keys_prefix(struct etcd_config *config, con
  * nothing outside the root. With the default, "", the key /a is stored as /a. Clients that share keys need the same
  * root. The setting has no effect over v2.
  *
- * A v3 user whose permissions are limited to a prefix needs a root. A write checks every parent directory of its key
- * up to the root, and is refused (API code 110) if it may not read one. Only a plain set of an existing key works
- * without that check. `etcdctl role grant-permission ROLE readwrite /team/app/ --prefix=true` grants the permissions
- * for the root "/team/app".
+ * `etcdctl role grant-permission ROLE readwrite /team/app/ --prefix=true` grants the permissions for the root
+ * "/team/app". A user who is limited to a directory needs no root: see etcd_auth_role_grant_kv.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config or root is NULL, or root is not UTF-8, is too long, or escapes the top level with
  * "..". etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
@@ -926,6 +946,9 @@ ETCD_API etcd_status etcd_config_set_operation_label(struct etcd_config *config,
  * A proxy from the environment never reads a secret. If an http URL would be reached through one, a request with a
  * password, a token or a value of the setting headers other than host is not sent. That endpoint then fails with
  * ETCD_ERR_UNSUPPORTED. To send such requests through a proxy, name it here.
+ *
+ * Unlike this library, etcdctl uses HTTPS_PROXY for http endpoints too. For v3, the proxy must allow CONNECT to etcd's
+ * port.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or url is not an http URL. etcd_client_new then fails and reports the
  * reason, unless a later call replaces the setting. This prevents bypassing a proxy by mistake.
@@ -1158,6 +1181,9 @@ extern "C" {
  * once. A relative path refers to the working directory at the time of this call, and one that begins with ~/ to the
  * home directory. On Windows the slash may be a backslash.
  *
+ * For `etcd --auto-tls`, add fixtures/client/cert.pem from its data directory. If you join files, end each with a
+ * newline, or the next certificate is ignored.
+ *
  * ETCD_ERR_INVALID_ARGUMENT: config or path is NULL, or path is empty, is not UTF-8, or is PEM text instead of a path.
  * If no authority was accepted, etcd_client_new then fails and reports the reason.
  */
@@ -1187,6 +1213,9 @@ ETCD_API etcd_status etcd_config_set_system_roots(struct etcd_config *config, in
  * certificate is used. The key must be an RSA (2048, 3072 or 4096 bits), ECDSA (P-256, P-384, P-521) or Ed25519 key in
  * PKCS#1, SEC1 or PKCS#8 format. A key in PKCS#8 may be encrypted, with the setting "key_password" as its password.
  * etcd_client_new reads the files, and changed files are reloaded as described for etcd_config_add_ca_file.
+ *
+ * An encrypted key must use PBES2: AES or 3DES, with PBKDF2 or scrypt. `openssl pkcs8 -topk8 -in old.pem -out key.pem`
+ * converts an older one, such as one with the line "Proc-Type: 4,ENCRYPTED".
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL; only cert_path is NULL; or a path is empty, is not UTF-8, or is PEM text
  * instead of a path. etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
@@ -1253,8 +1282,7 @@ extern "C" {
  *
  * ETCD_ERR_INVALID_ARGUMENT: client is NULL, config is not a configuration, or a setter rejected a value that
  * determines the client's destination or identity, such as a URL, a proxy or a certificate. The error gives the
- * reason. A NULL endpoint, authority, keys prefix or root is not reported here, nor is one rejected endpoint or
- * authority among several, so check the status of each setter.
+ * reason. One rejected endpoint or authority among several is not reported here, so check the status of those setters.
  * ETCD_ERR_TLS: a CA or client certificate file is unreadable or unusable, or a key does not match its certificate.
  * The error gives the file and the reason. If a client was created from `config` before fork(), the child instead
  * logs a warning, and uses what that client last read until the files are usable.
@@ -1280,6 +1308,12 @@ ETCD_API void etcd_client_free(struct etcd_client *client);
  * detached sessions. If etcd cannot be reached, it tries until shortly before the timeout, but no longer than the
  * leases last. They then expire, which is no error. The same goes for its receipts, for at most a second, and for the
  * leases that its writes with a TTL have left without a key. Freeing a client without closing it leaves those to expire.
+ *
+ * Exit handlers and destructors may use the library, but cannot make blocking calls if exit was called inside a
+ * callback. The constructors and destructors of a plug-in may use it too. No thread can start there, so use blocking
+ * calls and numeric addresses, and give the close a timeout. At the exit of a process, Windows ends the client's
+ * thread before the destructors of a DLL run. Their calls then fail at their deadlines, and a close fails at once. On
+ * Linux, dlclose leaves the library loaded; docs/packaging.md says how macOS differs.
  *
  * ETCD_ERR_DEADLINE_EXCEEDED: work was still in progress when the timeout expired. The client is closed anyway.
  * ETCD_ERR_INVALID_ARGUMENT: client is NULL, or timeout_ms is negative.
@@ -1355,6 +1389,9 @@ etcd_status etcd_client_set_token(struct etcd_client *client,
  * Sets or replaces one of the "headers" of a running client, such as the authorization that a proxy wants. Call it before
  * the old value expires. Every request from then on has it, and watches and sessions go on. A NULL or empty value removes
  * the header. Both texts are copied. May be called from any thread and inside callbacks.
+ *
+ * The value stays out of errors and logs, and does not follow a redirect to another server. A header that the
+ * protocols depend on, such as content-type, is refused. All headers together may have 8 KiB.
  *
  * ETCD_ERR_INVALID_ARGUMENT: client or name is NULL; the setting "headers" would refuse the name or the value; or it is
  * authorization, and the client has a user name or a token. Nothing was changed.
@@ -1593,6 +1630,7 @@ struct etcd_future *etcd_kv_delete_async(struct etcd_client *client,
  * keys that are certain to be put after it. The response is the same, but those keys keep their create revision, their
  * version counts on, and watchers see only the put. This takes the right to read those keys, and more operations: by
  * default etcd has room for 98 puts. A transaction that cannot be split is refused, and changes nothing.
+ * Commit its delete and its puts separately then.
  *
  * The user needs the permissions for all operations, also in nested transactions and in branches that do not run. For
  * a client with a user, it takes another round trip to check those for a nested write, and for a get of a range in a
@@ -2102,13 +2140,14 @@ ETCD_API etcd_status etcd_kv_put_options_set_lease(struct etcd_kv_put_options *o
  * the revocation. A call refuses this option together with etcd_kv_put_options_set_lease or
  * etcd_kv_put_options_set_ignore_lease.
  *
- * After the same client has put the key again, it revokes this lease once etcd shows it empty. So attach no other key to it.
+ * After the same client has put the key again, it revokes this lease once etcd shows it empty: during its next put with
+ * a TTL, or when it is closed. So attach no other key to it, and grant a lease yourself for several keys. The client
+ * remembers the leases of up to 100,000 keys. Those of other clients are left to expire, so a program that starts anew
+ * for each put should use a short TTL.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ttl_ms is 0 or negative.
  */
-ETCD_API
-etcd_status etcd_kv_put_options_set_ttl_ms(struct etcd_kv_put_options *options,
-                                           int64_t ttl_ms);
+ETCD_API etcd_status etcd_kv_put_options_set_ttl_ms(struct etcd_kv_put_options *options, int64_t ttl_ms);
 
 /**
  * If `on` is nonzero, the response holds the key-value that the put replaced, if there was one.
@@ -2442,10 +2481,12 @@ extern "C" {
  * its revision. The revisions and the version of such a value are 0. The call returns only when the commit has confirmed the
  * value, even if `fn` changes nothing or gives up. If `fn` takes more than 100 ms, the others go on, and it runs again alone.
  * They go on sooner if one before it has less than 400 ms left: after a quarter of that time.
+ * Watchers miss the values between two commits, and the key's version counts commits.
  *
  * Statuses as for etcd_kv_put, except ETCD_ERR_CONDITION, and:
  * ETCD_ERR_INVALID_ARGUMENT: fn is NULL, lock is not a lock, or fn has returned a number that is no status.
  * ETCD_ERR_DEADLINE_EXCEEDED: also if there were conflicts until the deadline. A distant client can keep losing to a near one.
+ * If that happens, have both take a lock.
  * Any status that fn returns. Nothing was written.
  */
 ETCD_API
@@ -2699,7 +2740,7 @@ ETCD_API void etcd_kv_scan_free(struct etcd_kv_scan *scan);
  * ================================================================================================================== */
 
 /**
- * A batch of an etcd_kv_watcher: the whole state, or all changes of one or more revisions, in order. Its key-values
+ * What an etcd_kv_watcher delivers: the whole state, or all changes of one or more revisions, in order. Its key-values
  * are borrowed from it. Immutable: any number of threads may read it. Every accessor accepts NULL and then returns
  * NULL, 0 or false, except etcd_kv_events_type.
  */
@@ -2718,8 +2759,8 @@ typedef struct etcd_kv_watcher etcd_kv_watcher;
 typedef struct etcd_kv_watcher_options etcd_kv_watcher_options;
 
 /**
- * Receives a batch or an error, as etcd_kv_watcher_next would return it. Exactly one of the two is not NULL. Both are
- * valid only during the callback; use etcd_kv_events_clone to keep a batch. The rules of etcd_watch_fn apply.
+ * Receives events or an error, as etcd_kv_watcher_next would return them. Exactly one of the two is not NULL. Both are
+ * valid only during the callback; use etcd_kv_events_clone to keep the events. The rules of etcd_watch_fn apply.
  */
 typedef void (*etcd_kv_watch_fn)(void *user_data, const struct etcd_kv_events *events, const struct etcd_error *error);
 
@@ -2745,7 +2786,7 @@ extern "C" {
 /**
  * Creates a watcher of `key`, or of the range that `options` describe. Both are copied, and options may be NULL. Returns
  * at once, also while etcd is down. The caller frees the watcher with etcd_kv_watcher_free. May be called from any thread
- * and inside callbacks.
+ * and inside callbacks. The user needs permission to read only the watched keys.
  *
  * Without a revision or a state in its options, the watch begins now, on the background thread. It misses no later write
  * of this client, and no write of another client that follows etcd_kv_watcher_ready. Otherwise it sends nothing until
@@ -2765,7 +2806,7 @@ etcd_status etcd_kv_watcher_new(struct etcd_client *client,
 
 /**
  * Waits until etcd has accepted the watch. After ETCD_OK no later change is missed, so call it before
- * asking somebody else for a change. With etcd_kv_watcher_options_set_state it also reads the state. It takes no batch, and
+ * asking somebody else for a change. With etcd_kv_watcher_options_set_state it also reads the state. It takes no events, and
  * may be called again, beside etcd_kv_watcher_next, and after etcd_kv_watcher_start. A NULL context means the client's
  * request timeout.
  *
@@ -2786,10 +2827,10 @@ struct etcd_future *etcd_kv_watcher_ready_async(struct etcd_kv_watcher *watcher,
                                                 const struct etcd_context *context);
 
 /**
- * Waits for the next batch. If `events` is NULL, the batch is skipped. The caller frees it with etcd_kv_events_free. A
- * NULL context waits without a limit.
+ * Waits for the state, or for the events of one or more revisions. If `events` is NULL, they are skipped. The caller
+ * frees them with etcd_kv_events_free. A NULL context waits without a limit.
  *
- * All changes of one revision come in one batch, in order, none twice and none missing, whichever member sends them.
+ * All changes of one revision come together, in order, none twice and none missing, whichever member sends them.
  * Between calls about 8 MiB are buffered. A slower reader continues from etcd's history.
  *
  * Two losses can go unnoticed without etcd_kv_watcher_options_set_state. Before 3.4.36 and 3.5.18, etcd erases the
@@ -2801,12 +2842,13 @@ struct etcd_future *etcd_kv_watcher_ready_async(struct etcd_kv_watcher *watcher,
  * ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION, ETCD_ERR_CLOSED, ETCD_ERR_FORKED and ETCD_ERR_PANIC are final: every
  * later call returns the same error, unless its context has ended. After any other error, the next call continues at the
  * same position, after a pause of up to 3 seconds. etcd_error_is_transient tells whether waiting can cure the error.
+ * A connection that is cut causes no error if the watcher can connect again.
  *
  * ETCD_ERR_API: etcd refused the watch or the login, or the history is lost and the watcher has no
  * etcd_kv_watcher_options_set_state. After ETCD_API_COMPACTED, etcd_error_api_index is the last revision that is lost,
  * after which a new watch can start. ETCD_API_FUTURE_REVISION means that the cluster has not reached the watcher's
  * revision, or is another cluster.
- * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. No batch is lost.
+ * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. No event is lost.
  * ETCD_ERR_CLOSED: the watcher was stopped or the client closed, or the watcher was freed during the wait.
  * ETCD_ERR_BUSY: another call waits for events, or etcd_kv_watcher_start has registered a callback.
  * ETCD_ERR_CLUSTER: every endpoint failed in turn while the call waited.
@@ -2823,19 +2865,19 @@ etcd_status etcd_kv_watcher_next(struct etcd_kv_watcher *watcher,
                                  struct etcd_error **error);
 
 /**
- * Starts etcd_kv_watcher_next asynchronously; see etcd_kv_get_async. etcd_future_take_kv_events gives the batch. The
+ * Starts etcd_kv_watcher_next asynchronously; see etcd_kv_get_async. etcd_future_take_kv_events gives the events. The
  * caller frees the future with etcd_future_free. Stopping or freeing the watcher ends the call with ETCD_ERR_CLOSED.
  *
- * The next call may start once this future is ready, cancelled, or freed without a callback. The batch of a future
- * that is freed untaken comes with the next call. etcd_kv_watcher_next and a callback always get the oldest untaken
- * batch; a ready future then has ETCD_ERR_ALREADY_TAKEN.
+ * The next call may start once this future is ready, cancelled, or freed without a callback. The events of a future
+ * that is freed untaken come with the next call. etcd_kv_watcher_next and a callback always get the oldest untaken
+ * events; a ready future then has ETCD_ERR_ALREADY_TAKEN.
  */
 ETCD_API
 struct etcd_future *etcd_kv_watcher_next_async(struct etcd_kv_watcher *watcher,
                                                const struct etcd_context *context);
 
 /**
- * Starts the watch and calls `fn` with user_data for each batch and error, in order and never concurrently. It runs
+ * Starts the watch and calls `fn` with user_data for all events and errors, in order and never concurrently. It runs
  * inside etcd_queue_poll on `queue`, or on the client's callback thread if queue is NULL. Does not wait: a watch from
  * now on begins some time later, and etcd_kv_watcher_ready waits for that.
  *
@@ -2876,7 +2918,7 @@ ETCD_API etcd_status etcd_kv_watcher_stop(struct etcd_kv_watcher *watcher, int64
  * within a few seconds, unless etcd is busy with the history of this client's watches. Before 3.4.25 and 3.5.8, a
  * watch that has resumed in the past or had a burst of events may follow only after its next event or etcd's periodic
  * notification. Up to 3.4.30 and 3.5.12, so may all watches of the client after one has resumed in the past. It falls
- * only with the state of a replaced cluster. The batch of a running callback counts inside that callback, and for
+ * only with the state of a replaced cluster. The events of a running callback count inside that callback, and for
  * other threads after it.
  *
  * Returns 0 if watcher is NULL or was inherited through fork, and while the watch has no position yet. May be called
@@ -2932,7 +2974,7 @@ etcd_status etcd_kv_watcher_options_set_range_end(struct etcd_kv_watcher_options
                                                   size_t range_end_len);
 
 /**
- * Starts with the first change after `revision`, such as that of a response, a batch or an earlier watcher. By default
+ * Starts with the first change after `revision`, such as that of a response, of events or of an earlier watcher. By default
  * the watch begins when etcd accepts it. A revision that the cluster has not reached counts as lost history.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or revision is 0 (which a failed get gives) or negative.
@@ -2947,6 +2989,8 @@ etcd_status etcd_kv_watcher_options_set_after_revision(struct etcd_kv_watcher_op
  * does not hold up the client's other watchers. A call refuses this option together with
  * etcd_kv_watcher_options_set_after_revision.
  *
+ * Do not resume with it: after a restore, it would wait instead of reporting the lost history.
+ *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or revision is 0 or negative.
  */
 ETCD_API
@@ -2954,7 +2998,7 @@ etcd_status etcd_kv_watcher_options_set_start_revision(struct etcd_kv_watcher_op
                                                        int64_t revision);
 
 /**
- * If `on` is nonzero, the first batch is the whole state (etcd_kv_events_is_state), and the changes follow without a
+ * If `on` is nonzero, the whole state comes first (etcd_kv_events_is_state), and the changes follow without a
  * gap. The state comes again in place of an error if the history was compacted, the cluster was replaced, or one
  * revision is too large. With etcd_kv_watcher_options_set_after_revision or etcd_kv_watcher_options_set_start_revision
  * it comes only then. It is read page by page, so only memory limits its size. Default: 0.
@@ -2994,13 +3038,13 @@ ETCD_API etcd_status etcd_kv_watcher_options_set_skip_deletes(struct etcd_kv_wat
 ETCD_API etcd_status etcd_kv_watcher_options_set_idle_timeout_ms(struct etcd_kv_watcher_options *options, int64_t ms);
 
 /**
- * Returns true if the batch is the whole state, which replaces everything known before. Its events are puts, in the
+ * Returns true if the events are the whole state, which replaces everything known before. They are then puts, in the
  * order of keys. Only a state can be empty.
  */
 ETCD_API bool etcd_kv_events_is_state(const struct etcd_kv_events *events);
 
 /**
- * Returns the revision up to which all changes were delivered with this batch. Another watch can start after it.
+ * Returns the revision up to which all changes were delivered with these events. Another watch can start after it.
  */
 ETCD_API int64_t etcd_kv_events_revision(const struct etcd_kv_events *events);
 
@@ -3016,13 +3060,13 @@ ETCD_API size_t etcd_kv_events_len(const struct etcd_kv_events *events);
 ETCD_API etcd_event_type etcd_kv_events_type(const struct etcd_kv_events *events, size_t index);
 
 /**
- * Returns the key-value after an event, borrowed from the batch, or NULL if index is out of range. After a delete it
+ * Returns the key-value after an event, borrowed from `events`, or NULL if index is out of range. After a delete it
  * has only the key and the mod revision.
  */
 ETCD_API const struct etcd_kv *etcd_kv_events_kv(const struct etcd_kv_events *events, size_t index);
 
 /**
- * Returns the key-value before an event, borrowed from the batch. Returns NULL without
+ * Returns the key-value before an event, borrowed from `events`. Returns NULL without
  * etcd_kv_watcher_options_set_prev_kv, in a state, if the key did not exist, if etcd has compacted the previous value,
  * or if index is out of range.
  */
@@ -3030,7 +3074,7 @@ ETCD_API const struct etcd_kv *etcd_kv_events_prev_kv(const struct etcd_kv_event
 
 /**
  * Returns all events in one block, like etcd_kv_response_packed, but with seven int64_t for each: the event's type,
- * and then the six numbers of its key-value. Previous key-values are not in it. The block is borrowed from the batch.
+ * and then the six numbers of its key-value. Previous key-values are not in it. The block is borrowed from `events`.
  * `len` may be NULL, and receives its size in bytes. Returns NULL if events is NULL or there is no memory for the block.
  */
 ETCD_API
@@ -3038,19 +3082,19 @@ const char *etcd_kv_events_packed(const struct etcd_kv_events *events,
                                   size_t *len);
 
 /**
- * Returns a batch that can outlive the original and its callback, or NULL if events is NULL. No data is copied. The
+ * Returns a handle that can outlive the original and its callback, or NULL if events is NULL. No data is copied. The
  * caller frees it with etcd_kv_events_free.
  */
 ETCD_API struct etcd_kv_events *etcd_kv_events_clone(const struct etcd_kv_events *events);
 
 /**
- * Frees a batch. NULL and the argument of a callback are ignored. Needs no client. May be called from any thread.
+ * Frees the events. NULL and the argument of a callback are ignored. Needs no client. May be called from any thread.
  */
 ETCD_API void etcd_kv_events_free(struct etcd_kv_events *events);
 
 /**
- * Like etcd_future_take_response, for etcd_kv_watcher_next_async. If `events` is NULL, the batch is skipped. The
- * caller frees it with etcd_kv_events_free.
+ * Like etcd_future_take_response, for etcd_kv_watcher_next_async. If `events` is NULL, they are skipped. The
+ * caller frees them with etcd_kv_events_free.
  *
  * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
  * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
@@ -3093,7 +3137,8 @@ extern "C" {
  * frees the mirror with etcd_mirror_free. Does not block. May be called from any thread and inside callbacks.
  *
  * In the background, the mirror reads the keys and then watches them. It retries after every failure, and reads all
- * keys again if the history that it needs was compacted or the cluster was replaced.
+ * keys again if the history that it needs was compacted or the cluster was replaced. It is unrelated to
+ * `etcdctl make-mirror`, which copies keys to another cluster.
  *
  * ETCD_ERR_INVALID_ARGUMENT: client or mirror is NULL, or prefix is NULL with a length other than 0.
  * ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
@@ -3110,6 +3155,7 @@ etcd_status etcd_mirror_new(struct etcd_client *client,
  * write, pass the revision of its response. 0 waits for the first state. -1 asks etcd, and waits until the mirror has
  * all that was committed before this call, so that a get after it is linearizable. That normally takes one or two
  * round trips, which concurrent calls share. A NULL context means no limit. An outage does not end the wait.
+ * For a linearizable read of only a few keys, etcd_kv_get is quicker.
  *
  * ETCD_ERR_INVALID_ARGUMENT: mirror is NULL, or revision is less than -1.
  * ETCD_ERR_CLUSTER, or the status of one endpoint: waiting cannot cure the cause, such as a wrong certificate.
@@ -3562,6 +3608,10 @@ ETCD_API int64_t etcd_session_lease(const struct etcd_session *session);
  * suspended; a Linux sandbox must allow CLOCK_BOOTTIME for the latter. A renewal counts only when a quorum has
  * confirmed its leader. A loss is final. A lease that somebody revokes is noticed at the next renewal.
  *
+ * The loss is reported a tenth of the TTL before the expiry for a TTL of up to 20 s, 2 s before it for one of up to
+ * 200 s, and otherwise a hundredth of the TTL before it. Renewals also fail when the user's password changes, so give
+ * the client the new one right away.
+ *
  * ETCD_ERR_LEASE_LOST: the session was lost or closed, or its client was closed.
  * ETCD_ERR_CLOSED: the session was detached.
  * ETCD_ERR_INVALID_ARGUMENT: session is NULL.
@@ -3656,7 +3706,7 @@ extern "C" {
  * write the key.
  *
  * The first write replaces whatever is there. If another program overwrites the key later, the registration ends and
- * leaves the key alone.
+ * leaves the key alone. It then no longer renews its lease.
  *
  * `ttl_ms` is how many milliseconds the key may outlast the process; see etcd_session_new. Key and value are copied. The
  * caller frees the registration with etcd_registration_free. May be called from any thread and inside callbacks.
@@ -3923,6 +3973,11 @@ struct etcd_future *etcd_client_try_lock_async(struct etcd_client *client,
  * a reader again while a writer waits. A reader's try fails if a writer holds the lock or waits for it, and etcd_error_kv
  * is the oldest writer's key-value.
  *
+ * A writer that crashes can leave half of an update, so write all keys in one transaction. A reader can fence its
+ * writes to etcd, and should check etcd_lock_status after reading, to know that it held the lock throughout. Go's
+ * concurrency.Mutex and `etcdctl lock` count as writers. Do not share a name with Go's experimental RWMutex, because the
+ * two do not reliably exclude each other.
+ *
  * A reader's key is the name, "/shared-", the lease in hexadecimal, a dash and a number. Every key below the name that does
  * not begin like that counts as a writer's. A reader joins the queue only after the earlier writers of its session have
  * joined it.
@@ -4006,7 +4061,7 @@ etcd_status etcd_future_take_lock(struct etcd_future *future,
  * Releases the lock. It is given up whatever the call returns: if etcd cannot be reached, the background thread
  * removes its key as soon as it can. The caller still frees the lock. A NULL context means the client's request
  * timeout, which also limits each request under another context. Do not pass the lock's own context, which this call
- * ends.
+ * ends. Any thread may release a lock, and that also works while the store is full.
  *
  * The request is sent again if its member fails. A copy that finds the key gone cannot tell who has removed it, so
  * ETCD_OK does not prove that the lock was held until now. Only a fenced write does.
@@ -4191,7 +4246,7 @@ ETCD_API etcd_status etcd_kv_txn_set_lock(struct etcd_kv_txn *txn, const struct 
  * an entry keeps its place, so one that holds the lock gets it again at once. That entry is written again: with `value`,
  * or with its own value if that is NULL with length 0. A call that fails removes an entry that waits, and none that held
  * the lock before. If etcd is out of reach for 3 more seconds, the entry stays until the lease ends or asks again. So does
- * one whose request got no answer and reaches etcd after the call or the release. As with etcd's service, only one client may
+ * one whose request got no answer and reaches etcd after the call or the unlock. As with etcd's service, only one client may
  * ask with a lease at a time, because its failed call would remove the entry of the other.
  *
  * The response has the store's revision, and one key-value with only its key, lease and create revision. `response` may
@@ -4299,6 +4354,8 @@ struct etcd_future *etcd_keys_get_async(struct etcd_client *client,
  * stands in the way, and nothing has changed: a key would outlast its directory, one such directory would lie inside
  * another, or a change of its TTL meets more than 1000 keys without one or a key on the lease of a v3 program.
  * ETCD_ERR_TIMEOUT with ETCD_NOT_APPLIED: over v3, others kept writing in a directory whose TTL was to change.
+ * ETCD_ERR_TIMEOUT with ETCD_APPLIED: over v3, the leader changed during a write with a TTL. The call then refreshes
+ * the key and returns the index of that refresh, and this status means that it could not.
  */
 ETCD_API
 etcd_status etcd_keys_set(struct etcd_client *client,
@@ -4376,7 +4433,8 @@ struct etcd_future *etcd_keys_update_async(struct etcd_client *client,
 /**
  * Creates a key below `dir`, named after the server's index so that names sort in creation order. The response's node
  * holds the name. `options` may be NULL. The request is retried on another endpoint only if the first endpoint cannot
- * have applied it, so the library never creates a duplicate entry.
+ * have applied it, so the library never creates a duplicate entry. Over v3, the creates of one client in one directory
+ * take turns.
  *
  * Statuses as for etcd_keys_set.
  */
@@ -4704,7 +4762,18 @@ ETCD_API int64_t etcd_node_ttl(const struct etcd_node *node);
  * TTL back, or plan a renewal by it, but read the key again. Returns false for a node that has no TTL in the store.
  *
  * That happens only over v3, in an event, the previous node of a write, or a get without a quorum or without TTLs. Any
- * other get fails instead, unless the node's lease has just ended.
+ * other get fails instead, unless the node's lease has just ended. The TTL is a guess:
+ *
+ * - in a get with etcd_get_options_set_no_ttls, and in an event's previous node: always;
+ * - in a get without a quorum, or a resync: if its member has no leader, if the leader has not answered within about
+ *   half a second or before the deadline, or if the key has expired or changed since the state that was read;
+ * - in a write's previous node: if the leader has not answered within half a second, or the write had to be sent
+ *   again;
+ * - in an event's node: if its lease is gone, as for many past events, or the leader has not answered within 2
+ *   seconds.
+ *
+ * A get without a quorum can also show an older state of its key, with the TTL of that state. If a write overlaps a
+ * get, the TTL can be counted from that write.
  */
 ETCD_API bool etcd_node_ttl_is_guessed(const struct etcd_node *node);
 
@@ -5083,14 +5152,16 @@ ETCD_API etcd_status etcd_watcher_options_set_stream(struct etcd_watcher_options
  * over v2 reads that name below a watched key, or else the watched key itself.
  * The member has the remaining time to respond, but at least 500 ms. The first probe is sent no sooner than one second
  * after the watch started on that member. On a busy store, probes are more frequent, up to five per second. With
- * authentication enabled, each probe takes etcd a tenth of a second or more, so avoid very short timeouts.
+ * authentication enabled, each probe takes etcd a tenth of a second or more, so avoid very short timeouts. Over v2 a
+ * probe takes as long as a write, so raise the default if writes can take more than 3 seconds.
  *
  * Over v2, an idle watch also checks the history with a non-streaming request when the store's index has advanced. It
  * therefore loses no event if its connection died silently, if its member stopped behind a URL that several members
  * share, or if a proxy buffers streams. Up to 64 watches per client check at once; the others take turns. One extra
  * request per client, a recursive watch of / at a future index, notifies the watches when the store has advanced by
  * 200 changes. It is omitted if the user lacks permission. With a password, the watches of a client check about one
- * per second, and more slowly if etcd is slow. Finding a missed event can then take longer than this timeout.
+ * per second, and more slowly if etcd is slow. Finding a missed event can then take longer than this timeout: a
+ * minute with 40 quiet watches. Without a password, that begins at about 400 quiet watches.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ms is negative.
  */
@@ -5494,6 +5565,12 @@ extern "C" {
  * called exactly once with user_data, when neither this configuration nor a client created from it can log any more,
  * or when this call fails. The library never writes to stdout or stderr.
  *
+ * `fn` runs inside the calls, so it delays all calls and renewals of its client. If it is slow, queue the messages.
+ *
+ * While a failure lasts, its warning is repeated every 5 minutes, and when the cause changes. Something that keeps
+ * failing and recovering gets at most 5 warnings a minute. An endpoint is reported as "good again" only when the
+ * client next uses it.
+ *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the level is unknown.
  */
 ETCD_API
@@ -5877,6 +5954,8 @@ extern "C" {
  * It uses the name servers, search list, timeout and attempts of /etc/resolv.conf. On Windows it uses the name servers
  * of the active network adapters, without a search list.
  *
+ * The records are read once. To follow changes, call it again and pass the result to etcd_client_set_endpoints.
+ *
  * ETCD_ERR_DNS: neither name has a usable record; the message gives the reason for each. On Windows, also if the
  * system has no name server; etcd_discover_srv_at takes an explicit list.
  * ETCD_ERR_INVALID_ARGUMENT: domain or endpoints is NULL, or domain and service name do not form a valid domain name.
@@ -5919,6 +5998,9 @@ etcd_status etcd_discover_srv_at(const struct etcd_context *context,
  *
  * `drop` may be NULL. It is called exactly once with user_data, on any thread: when neither this configuration nor a
  * client created from it can call `fn` any more and every call of `fn` has returned, or when this call fails.
+ *
+ * If `fn` does TLS itself, the client's TLS settings do not apply. A write that fails after the application's relay
+ * has accepted it has the outcome ETCD_MAYBE_APPLIED.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
  */
@@ -6644,6 +6726,12 @@ ETCD_API struct etcd_future *etcd_auth_role_list_async(struct etcd_client *clien
  * Either all prefixes are granted or, on failure, none. Over v3, however, a call that is interrupted between two
  * prefixes may have granted the earlier ones; its outcome is then ETCD_MAYBE_APPLIED.
  *
+ * Over v3, a user must be able to read what it writes. It needs no permission above its directory, which need not
+ * exist. A write can check only the names that its user may read, so it is not refused if a name above that directory
+ * is a file. With a single key, a get is denied while the key is missing, and a write can cost etcd a denied request
+ * first. That user can also put a file beside a directory of the same name, which hides the directory until the file
+ * is deleted.
+ *
  * Statuses as for etcd_auth_role_remove.
  * ETCD_ERR_INVALID_ARGUMENT: also if the permission is unknown, if prefixes is NULL or empty (etcd would treat that as
  * a new role), or if it contains an empty string (etcd would crash in every request that it checks against it).
@@ -6912,6 +7000,8 @@ extern "C" {
  * endpoints receives the client's credentials only if the server there demands a user, and not in plain text if all
  * the client's endpoints are encrypted.
  *
+ * A call that names a member does not fail over. Name only servers that you trust with the credentials.
+ *
  * ETCD_ERR_INVALID_ARGUMENT: client is NULL, or endpoint is not one URL.
  * ETCD_ERR_API: etcd refused the request, as with ETCD_API_PERMISSION_DENIED.
  * ETCD_ERR_CONNECT, ETCD_ERR_DNS, ETCD_ERR_TLS, ETCD_ERR_IO, ETCD_ERR_TIMEOUT, ETCD_ERR_HTTP_STATUS,
@@ -6955,6 +7045,9 @@ etcd_status etcd_future_take_member_status(struct etcd_future *future,
  * does not apply. The call fails when the server has not answered a ping within 5 s; a proxy for HTTP/2 answers in its
  * place. etcd carries on if the call ends. Requires the role root while authentication is enabled. A call with a token
  * and no deadline first sends a read, and fails if that has no answer within 30 s: the member may be cut off.
+ *
+ * Keep etcd's --grpc-keepalive-min-time at its default of 5 s or below. Otherwise etcd closes the connection when the
+ * client pings it during a long defragmentation.
  *
  * Statuses and `endpoint` as for etcd_maintenance_status.
  * ETCD_ERR_INVALID_ARGUMENT: also if endpoint is NULL.
@@ -7330,7 +7423,7 @@ extern "C" {
 ETCD_API uint32_t etcd_version_number(void);
 
 /**
- * Returns the version of the loaded library, such as "0.1.0". The string is static and never NULL. May be called from
+ * Returns the version of the loaded library, such as "1.2.3". The string is static and never NULL. May be called from
  * any thread.
  */
 ETCD_API const char *etcd_version(void);
