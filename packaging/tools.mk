@@ -12,7 +12,7 @@ PACKAGES_test = $(PACKAGES_build) clang-22 curl g++ iproute2 openssl python3 rub
 PACKAGES_ci = $(PACKAGES_test) $(PACKAGES_docs) $(PACKAGES_dll) abigail-tools clang-tidy-22 file fish git haproxy jq libevent-dev \
 	libglib2.0-dev libuv1-dev meson mmdebstrap nftables nginx puma rubocop ruby-async ruby-rspec shellcheck strace valgrind zsh
 PACKAGES_all = $(PACKAGES_ci) $(PACKAGES_release) g++-mingw-w64-x86-64 gcc-aarch64-linux-gnu libc6-dev-arm64-cross \
-	libcurl4-openssl-dev libjson-c-dev lintian llvm musl-tools ninja-build protobuf-compiler qemu-user unzip wine wine64 \
+	libcurl4-openssl-dev libjson-c-dev libprotobuf-dev lintian llvm musl-tools ninja-build protobuf-compiler qemu-user unzip wine wine64 \
 	$(call ONLY_DEBIAN_12,libclang-rt-22-dev llvm-22)
 
 FOR := ci

@@ -163,6 +163,7 @@ impl<T: Output> Call<T> {
     }
 
     /// The asynchronous form for C, which also follows `new` at once. Dropping the future lets the call go on.
+    #[inline(never)]
     pub(crate) fn start_raw(self, context: Option<&Context>) -> Result<FutureHandle> {
         let body = self.body?;
         self.client.poison_on_panic(|| body.start(&self.client, context))
@@ -216,19 +217,28 @@ impl Client {
     fn finish<R: Send + 'static, T>(
         &self,
         name: &'static CStr,
-        mut call: RawCall<R>,
+        call: RawCall<R>,
         context: Option<&Context>,
         put: impl FnOnce(R, Finished<'_>) -> Result<T>,
     ) -> Result<T> {
         let finished = Finished { owner: self, is_write: call.is_write() };
-        finished.catch(|| {
-            let after = self.core().trace(name, &mut call);
-            let result = self.core().run(call, context);
-            if let Some(after) = after {
-                after(result.as_ref().err().map(|error| self.redact(error.clone())));
-            }
-            put(result?, finished)
-        })
+        finished.catch(|| put(self.run(name, call, context)?, finished))
+    }
+
+    // Not inlined, or each function of the C API would have a copy.
+    #[inline(never)]
+    fn run<R: Send + 'static>(
+        &self,
+        name: &'static CStr,
+        mut call: RawCall<R>,
+        context: Option<&Context>,
+    ) -> Result<R> {
+        let after = self.core().trace(name, &mut call);
+        let result = self.core().run(call, context);
+        if let Some(after) = after {
+            after(result.as_ref().err().map(|error| self.redact(error.clone())));
+        }
+        result
     }
 
     /// Runs the first half of the hook, and starts the call unless the client has lazy futures.

@@ -1,12 +1,13 @@
 //! Takes a call across the border: looks up its handle and context, catches panics, and then blocks or makes a future.
 
+use std::convert::Infallible;
 use std::ptr;
 
 use super::context::etcd_context;
 use super::error::etcd_error;
 use super::future::{FutureView, etcd_future};
 use super::guard;
-use crate::api::raw::{Context, Finished, FutureHandle, Kind, Result, after_panic};
+use crate::api::raw::{Context, Error, Finished, FutureHandle, Kind, Result, after_panic};
 use crate::api::{Call, Client, Output};
 use crate::capi::status::etcd_status;
 use crate::ffi::handle::{Counted, Handle};
@@ -71,9 +72,16 @@ unsafe fn prepared<H: Owner, T: Output>(
     // Cloned first, because another thread may free the handle from here on.
     let client = H::client(value).clone();
     let context = guard::optional("context", context)?.cloned();
-    // A client that is unusable is reported before an argument that is.
-    let call = prepare(H::lend(value, &client)).or_else(|error| client.call(|_| Err(error)))?;
+    let call = prepare(H::lend(value, &client)).map_err(|error| first_error(&client, error))?;
     Ok((call, context))
+}
+
+/// A client that is unusable is reported before an argument that is.
+#[cold]
+#[inline(never)]
+fn first_error(client: &Client, of_argument: Error) -> Error {
+    let Err(error) = client.call(|_| Err::<Infallible, _>(of_argument));
+    error
 }
 
 /// Runs a function that is no `Call`. Another thread may free the handle once `body` blocks, so that clones what it needs.
