@@ -17,7 +17,7 @@ fn a_refused_value_fails_the_call_in_the_words_of_rust() {
     let client = client_of(&server);
     let guarded = PutOptions::new().prev_revision(-1).prev_kv(true);
     let error = client.kv().put_with("key", "value", &guarded).wait().unwrap_err();
-    assert_eq!(error.to_string(), "revision: is -1, but must not be negative");
+    assert_eq!(error.to_string(), "prev_revision() failed: revision: is -1, but must not be negative");
     let nested = Txn::new().nested(&Txn::new().put_with("key", "value", &guarded)).get("key");
     assert_eq!(block_on(client.kv().commit(&nested)).unwrap_err().kind(), ErrorKind::InvalidArgument);
 

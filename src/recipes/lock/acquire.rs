@@ -321,7 +321,9 @@ pub(super) fn locked(access: Access, holder: Option<KeyValue>, revision: i64) ->
         None if access == Access::Shared => {
             format!("a writer holds the lock or waits for it{with_key}; wait for the lock, or try again later")
         }
-        None => format!("somebody else holds the lock{with_key}; «etcd_lock_acquire» waits for it"),
+        None => format!(
+            "somebody else holds the lock{with_key}; «etcd_error_kv» has the holder's key, and «etcd_lock_acquire» waits for it"
+        ),
     };
     let server = ServerError { index: index(revision), ..ServerError::default() };
     Error::new(Status::Locked, text).with_server(server).with_key_value(holder)
