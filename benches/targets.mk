@@ -14,7 +14,7 @@ bench: $(addprefix measure-,$(CHOSEN_BENCHMARKS)) ## develop: Measure the keys A
 
 .PHONY: figures
 figures: export ETCD_WRITE_FIGURES = 1
-figures: ## release: Measure everything, and write the pages (an hour, as root)
+figures: ## release: Measure everything, and write the page (an hour, as root)
 	@$(REFUSE_TINY)
 	benches/report/page.py
 	@$(MAKE) --no-print-directory --jobs=1 --keep-going bench NAME='$(filter-out v3-member,$(BENCHMARKS))'
@@ -40,7 +40,6 @@ measure-recovery:
 	@$(REFUSE_TINY)
 	ETCD_FAULT_TABLE=1 $(call CARGO_TEST,$(call RUST_SUITES,recovery)) --nocapture
 	$(call HISTORIES,kv_watch::table::) --nocapture
-	$(if $(ETCD_WRITE_FIGURES),benches/report/summary.py)
 
 measure-lock-contest:
 	@$(REFUSE_TINY)
@@ -50,7 +49,7 @@ measure-lock-contest:
 measure-%:
 	@[ '$*' = list ] || echo "There is no benchmark '$*'." >&2
 	@echo "NAME is one of: $(BENCHMARKS)"
-	@echo "Each takes 3 to 11 minutes on an idle machine, and benches/README.md describes it."
+	@echo "Each takes 3 to 11 minutes on an idle machine, and docs/performance.md describes it."
 	@[ '$*' = list ]
 
 # The instructions, system calls and allocations of a call, in benches/counts.txt.

@@ -1,4 +1,4 @@
-"""The subjects `everyday` and `growth` of benches/drivers/keys. benches/README.md describes their workloads."""
+"""The subjects `everyday` and `growth` of benches/drivers/keys. docs/performance.md describes their workloads."""
 import random
 import statistics
 import time

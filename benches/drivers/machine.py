@@ -52,9 +52,8 @@ def versions(etcd="etcd", api="v2", packages=("libcurl", "json-c")):
         found[f"Go's {api} client"] = module.rpartition(" v")[2]
     manifest = (REPOSITORY / "Cargo.toml").read_text(encoding="utf-8")
     found["libetcd_client"] = re.search(r'^version = "(.*)"', manifest, re.M).group(1)
-    # The benchmarks themselves change the pages and their data.
-    results = [":!docs/performance*", ":!benches/README.md"]
-    changed = subprocess.run(["git", "diff", "--quiet", "HEAD", "--", *results], cwd=REPOSITORY, check=False).returncode
+    # The benchmarks themselves change the page and its data.
+    changed = subprocess.run(["git", "diff", "--quiet", "HEAD", "--", ":!docs/performance*"], cwd=REPOSITORY, check=False).returncode
     return found | {"commit": first_line("git", "rev-parse", "--short=8", "HEAD", cwd=REPOSITORY) + ("-dirty" if changed else "")}
 
 

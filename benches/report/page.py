@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The tables that the benchmarks print, and the parts of benches/README.md that they write in `make figures`.
+"""The tables that the benchmarks print, and the parts of docs/performance.md that they write in `make figures`.
 
 Run as a program, it begins a measurement: it empties all parts, and writes the one that names the machine and the commit.
 """
@@ -18,18 +18,18 @@ sys.path.append(f"{os.path.dirname(__file__)}/../drivers")
 
 import building  # noqa: E402
 import machine  # noqa: E402
-import summary  # noqa: E402
 import tiny  # noqa: E402
 from running import FOREIGN_LIMIT  # noqa: E402
 
-PAGE = summary.FULL_PAGE
+PAGE = building.REPOSITORY / "docs/performance.md"
 # `make figures` sets this for all benchmarks, so that the whole page is from one commit.
 WRITES = "ETCD_WRITE_FIGURES" in os.environ and not tiny.IS_ON
 # A tiny round composes its parts of the page too, and only prints them.
 COMPOSES = WRITES or tiny.IS_ON
-DATA = summary.SHORT_PAGE.with_name("performance-data") if WRITES else building.PROGRAMS / tiny.choose("data", "tiny-data")
+DATA = PAGE.with_name("performance-data") if WRITES else building.PROGRAMS / tiny.choose("data", "tiny-data")
 END = "<!-- end of figures -->"
 TOGETHER = "Unless a table names another, the figures are from commit"
+APART = "Unlike the rest of the page, this is from commit"
 NAMES = {
     "raw_socket": "raw socket",
     "libcurl": "libcurl + json-c",
@@ -344,12 +344,12 @@ def conditions(head: dict[str, Any]) -> list[str]:
     disturbed = (f" Other processes used more than {FOREIGN_LIMIT * 100:.0f} % of a processor in {head['disturbed']} of {head['runs']} runs."
                  if head.get("disturbed") else "")
     is_apart = WRITES and f"{TOGETHER} {versions['commit']} " not in PAGE.read_text(encoding="utf-8")
-    apart = f"\n{summary.APART} {origin(head['measured'])}" if is_apart else ""
+    apart = f"\n{APART} {origin(head['measured'])}" if is_apart else ""
     return [f"{named}. {head['repeats']} rounds.{disturbed}{apart}", ""]
 
 
 def publish(name: str, lines: list[str]) -> None:
-    """Prints a part of the page. In `make figures`, also puts it between its two comments, and its excerpt into the manual."""
+    """Prints a part of the page. In `make figures`, also puts it between its two comments."""
     print("\n".join(lines), flush=True)
     if not WRITES:
         return
@@ -359,7 +359,6 @@ def publish(name: str, lines: list[str]) -> None:
     if count != 1:
         raise SystemExit(f"{PAGE} needs the comment {begin} once, and {END} after it.")
     PAGE.write_text(content, encoding="utf-8")
-    summary.write()
 
 
 def main() -> None:

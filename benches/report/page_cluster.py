@@ -1,4 +1,4 @@
-"""What benches/drivers/v3 has measured: a table for the terminal, and the tables and the chart of benches/README.md."""
+"""What benches/drivers/v3 has measured: a table for the terminal, and the tables and the chart of docs/performance.md."""
 import sys
 from typing import Any
 

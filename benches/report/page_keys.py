@@ -1,4 +1,4 @@
-"""What benches/drivers/keys has measured: the parts of benches/README.md about the keys API and the size."""
+"""What benches/drivers/keys has measured: the parts of docs/performance.md about the keys API and the size."""
 from typing import Any
 
 import page

@@ -10,8 +10,7 @@ sys.path.insert(0, str(ROOT / "scripts/generate"))
 
 from documentation import markdown  # noqa: E402
 
-PATTERNS = ["*.md", "docs/**/*.md", "examples-c/README.md", "bindings/**/README.md",
-            "benches/README.md", "cli/README.md", "tests/**/README.md"]
+PATTERNS = ["*.md", "docs/**/*.md", "examples-c/README.md", "bindings/**/README.md", "cli/README.md", "tests/**/README.md"]
 
 
 @dataclass(frozen=True)

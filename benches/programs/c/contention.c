@@ -1,4 +1,4 @@
-/* The workloads put, swap, counter, free-lock and current, which benches/README.md describes under "Contention".
+/* The workloads put, swap, counter, free-lock and current, which docs/performance.md describes under "Contention".
  *
  * name=KEY    the counter, or what the key of each thread begins with
  * clients=N   the threads are divided among N clients (1)

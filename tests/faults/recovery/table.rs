@@ -1,4 +1,4 @@
-//! The tables about the keys API under faults in benches/README.md.
+//! The tables about the keys API under faults in docs/performance.md.
 
 use std::time::Duration;
 

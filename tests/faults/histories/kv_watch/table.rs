@@ -1,4 +1,4 @@
-//! A table of benches/README.md: our watcher and mirror compared with Go's clientv3.
+//! A table of docs/performance.md: our watcher and mirror compared with Go's clientv3.
 
 use std::thread;
 use std::time::Duration;

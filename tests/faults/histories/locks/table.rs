@@ -1,4 +1,4 @@
-//! The table about locks under faults in benches/README.md.
+//! The table about locks under faults in docs/performance.md.
 
 use std::time::Duration;
 

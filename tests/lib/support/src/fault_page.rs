@@ -1,4 +1,4 @@
-//! The parts of benches/README.md that tests measure.
+//! The parts of docs/performance.md that tests measure.
 
 use std::sync::Mutex;
 use std::{env, fs};
@@ -14,7 +14,7 @@ pub fn publish(name: &str, text: &str) {
     if env::var_os("ETCD_WRITE_FIGURES").is_none() {
         return;
     }
-    let (_alone, path) = (PAGE.lock(), repository().join("benches/README.md"));
+    let (_alone, path) = (PAGE.lock(), repository().join("docs/performance.md"));
     let (page, begin) = (fs::read_to_string(&path).expect("read the page"), format!("<!-- figures: {name} -->"));
     let (before, rest) = page.split_once(&begin).expect("the comment that begins the part");
     let (_, after) = rest.split_once(END).expect("the comment that ends the part");
