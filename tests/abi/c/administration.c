@@ -178,6 +178,6 @@ int main(void)
     FINE(etcd_auth_role_remove(client, NULL, "guest", &error));
     clean_up(client);
     etcd_strings_free(roles);
-    etcd_client_free(client);
+    close_and_free(client);
     return checks_done();
 }

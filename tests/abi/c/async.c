@@ -184,6 +184,6 @@ int main(void)
     calls_to_a_member_that_hangs_keep_no_others_waiting(client);
     remove_test_keys(client);
     no_queue_at_all(client);
-    etcd_client_free(client);
+    close_and_free(client);
     return checks_done();
 }

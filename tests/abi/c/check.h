@@ -99,6 +99,13 @@ static inline etcd_client *test_client(void)
     return client;
 }
 
+/* A free alone does not wait for the client's thread, which valgrind reports if the program ends first. */
+static inline void close_and_free(etcd_client *client)
+{
+    CHECK(etcd_client_close(client, PATIENCE_MS, NULL) == ETCD_OK, "the client closes");
+    etcd_client_free(client);
+}
+
 /* A client of one URL, whose calls with a NULL context take no longer than request_timeout_ms. */
 static inline etcd_client *client_with_protocol(const char *url, int64_t request_timeout_ms, etcd_protocol protocol)
 {

@@ -159,7 +159,7 @@ int main(void)
     remove_test_kvs(client);
     etcd_context_free(context);
     etcd_watcher_free(watcher);
-    etcd_client_free(client);
+    close_and_free(client);
     test_workers_are_not_alike();
     return checks_done();
 }

@@ -502,6 +502,6 @@ int main(void)
     test_create_in_order();
     test_server_version();
     remove_test_keys(client);
-    etcd_client_free(client);
+    close_and_free(client);
     return checks_done();
 }

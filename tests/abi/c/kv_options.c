@@ -239,6 +239,6 @@ int main(void)
     test_discarded_writes();
     test_depth();
     remove_test_kvs(client);
-    etcd_client_free(client);
+    close_and_free(client);
     return checks_done();
 }

@@ -88,6 +88,6 @@ int main(void)
     FINE(etcd_session_close(session, NULL, &error));
     HARMLESS(etcd_session_left_ms(session) == 0);
     etcd_session_free(session);
-    etcd_client_free(client);
+    close_and_free(client);
     return checks_done();
 }

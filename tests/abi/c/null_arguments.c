@@ -289,6 +289,6 @@ int main(void)
     test_strings();
     test_other_types(client);
     remove_test_keys(client);
-    etcd_client_free(client);
+    close_and_free(client);
     return checks_done();
 }

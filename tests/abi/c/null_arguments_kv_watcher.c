@@ -21,6 +21,6 @@ int main(void)
     CHECK(drops == 1, "a start that fails calls drop");
     etcd_kv_watcher_free(watcher);
 
-    etcd_client_free(client);
+    close_and_free(client);
     return checks_done();
 }

@@ -338,6 +338,6 @@ int main(void)
     client = test_client();
     remove_test_keys(client);
     remove_test_kvs(client);
-    etcd_client_free(client);
+    close_and_free(client);
     return checks_done();
 }

@@ -114,12 +114,12 @@ int main(void)
     etcd_client *root = client_from_env("second");
     FINE(etcd_auth_disable(root, NULL, &error));
     FINE(etcd_auth_user_remove(client, NULL, "root", &error));
-    etcd_client_free(root);
-    etcd_client_free(client);
+    close_and_free(root);
+    close_and_free(client);
 
     setenv("ETCDCTL_AUTH_JWT_TOKEN", "stale.1", 1);
     client = client_from_env(NULL);
     CHECK(refusal_of(client) == 0, "the variable does no harm where etcd has no authentication");
-    etcd_client_free(client);
+    close_and_free(client);
     return checks_done();
 }
