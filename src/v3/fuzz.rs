@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use prost::Message;
 
-use super::refusal_code::RefusalCode;
+use super::refusal_code::{RefusalCode, RefusalKind};
 use super::wire::decode;
 use super::wire::decode::Decode;
 use super::wire::messages::response_op::Response;
@@ -130,17 +130,28 @@ fn check_message<A: Decode + PartialEq>(input: &[u8]) -> bool {
 }
 
 fn refusals() -> Vec<Vec<u8>> {
-    let mut seeds = texts(&["grpc: received message larger than max (9000000 vs. 2097152)"]);
+    let mut seeds = texts(&[
+        "grpc: received message larger than max (9000000 vs. 2097152)",
+        "bcrypt: password length exceeds 72 bytes",
+        "put is not supported",
+    ]);
     seeds.extend(refusal_code::KNOWN.iter().map(|known| known.text.as_bytes().to_vec()));
     seeds
 }
 
-/// A text without a code decides the outcome of a write only if it is one of etcd's.
+/// A text without a code decides the outcome of a write only if it is one of etcd's, kine's or bcrypt's.
 fn check_refusal(input: &[u8]) -> bool {
     let refusal = refusal::restore_code(Refusal::new(Code::UNKNOWN, &String::from_utf8_lossy(input)));
     let known = refusal_code::find(&refusal.message);
     assert!(known.is_none_or(|known| refusal.message.contains(known.text)));
-    assert_eq!(refusal::classify(&refusal), known.map_or(refusal_code::RefusalKind::Unknown, |known| known.kind));
+    let is_from_kine_or_bcrypt =
+        refusal.message.ends_with(" is not supported") || refusal.message.starts_with("bcrypt: ");
+    let expected = match known {
+        Some(known) => known.kind,
+        None if is_from_kine_or_bcrypt => RefusalKind::Refused,
+        None => RefusalKind::Unknown,
+    };
+    assert_eq!(refusal::classify(&refusal), expected);
     assert!(RefusalCode::of(&refusal).is_none_or(|code| !code.advice().is_empty()));
-    refusal::size_advice(&refusal).is_some() || known.is_some()
+    refusal::size_advice(&refusal).is_some() || known.is_some() || is_from_kine_or_bcrypt
 }
