@@ -10,7 +10,7 @@ use std::time::Duration;
 use etcd_client::{ApiCode, Config, Error, Outcome, Protocol};
 use etcd_test_checker::watch_events::Seen;
 use etcd_test_clients::PATIENT;
-use etcd_test_support::{Api, EtcdServer, Laboratory, Oracle, V2Gateway, wait_for};
+use etcd_test_support::{Api, EtcdServer, Laboratory, Oracle, V2Gateway, wait_for, wait_until};
 
 use crate::client_log::logging;
 use crate::faults::{Faulty, Progress, drive_all};
@@ -75,6 +75,16 @@ struct Stage<'a> {
 impl Stage<'_> {
     fn break_cluster(&self, step: Step) {
         drive_all(self.laboratory, self.client, [step].into_iter(), self.progress);
+    }
+
+    /// The loads outwait the loss of the quorum, so it lasts until a gateway has refused a plain get.
+    fn break_majority(&self, fault: Fault) {
+        println!("{fault:?}");
+        let http = Oracle::new(self.client.endpoint_in_use()).over(Api::V2);
+        let Ok(broken) = self.laboratory.inject(fault) else { return };
+        wait_until("a get has the status 500", || http.request("GET", "/v2/keys/", &[]).status == 500);
+        drop(broken);
+        self.laboratory.heal();
     }
 
     fn kill_gateway_in_use(&self) {
@@ -190,9 +200,14 @@ mod long {
     fn the_promises_hold_under_all_faults() {
         check(TIMEOUT_SECONDS, |stage| {
             for Step { fault, lasts } in in_time(schedule(Seed::choose("faults"), ALL), ALL.len()) {
-                // Only a gateway knows which member it uses.
-                let victim = if fault.victim == Victim::Pinned { Victim::Leader } else { fault.victim };
-                stage.break_cluster(Step { fault: Fault { victim, ..fault }, lasts });
+                match fault.victim {
+                    Victim::Majority => stage.break_majority(fault),
+                    // Only a gateway knows which member it uses.
+                    Victim::Pinned => {
+                        stage.break_cluster(Step { fault: Fault { victim: Victim::Leader, ..fault }, lasts })
+                    }
+                    _ => stage.break_cluster(Step { fault, lasts }),
+                }
                 stage.kill_gateway_in_use();
             }
             stage.lose_answers();
