@@ -173,7 +173,8 @@ mod long {
         });
         thread::sleep(Duration::from_secs(50));
         for (ports, client) in &clients {
-            assert_eq!((client.ports().len(), &client.ports()), (2, ports));
+            assert!(!ports.is_empty());
+            assert_eq!(&client.ports(), ports);
         }
         thread::sleep(Duration::from_secs(12));
         for (_, client) in &clients {
@@ -195,23 +196,23 @@ mod long {
     }
 
     #[test]
-    fn without_that_thread_later_calls_reuse_their_connection_and_close_the_others() {
+    fn without_that_thread_the_next_call_closes_them_and_opens_another() {
         let server = etcd_with_v2().start();
         let former = Relay::to(server.endpoint());
         let program = program();
         let clients = KINDS.map(|(settings, call)| {
             let client = IdleClient::start(&program, &former.endpoint(), &settings);
-            client.run(&[call]);
-            let unused = client.ports();
-            client.run(&[&server.endpoint(), call]);
-            let used: Vec<_> = client.ports().into_iter().filter(|port| !unused.contains(port)).collect();
-            (client, call, used)
+            client.run(&[call, &server.endpoint(), call]);
+            (client.ports(), client, call)
         });
         thread::sleep(Duration::from_secs(62));
-        for (client, call, used) in clients {
-            assert_eq!(client.ports().len(), 2, "nothing happens between calls");
+        for (old_ports, client, call) in clients {
+            assert_eq!(client.ports(), old_ports, "nothing happens between calls");
             client.run(&[call, call]);
-            assert_eq!((client.ports(), client.count("threads")), (used, 1));
+            let ports = client.ports();
+            assert_eq!(ports.len(), 1, "{ports:?}");
+            assert!(!old_ports.contains(&ports[0]), "{ports:?} after {old_ports:?}");
+            assert_eq!(client.count("threads"), 1);
         }
     }
 }

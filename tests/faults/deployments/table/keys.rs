@@ -41,9 +41,7 @@ pub const ROWS: &[Row] = &[
     Row::promised("keys-nginx-timeouts", |program| {
         behind(NginxHttp1, program, "proxy_read_timeout 2s; keepalive_timeout 1s;")
     }),
-    Row::promised("keys-nginx-one-directory", |program| {
-        behind(NginxHttp1, program, "if ($uri !~ ^/v2/keys/app/) { return 403; }")
-    }),
+    Row::promised("keys-nginx-one-directory", behind_a_proxy_for_one_directory),
     Row::promised("keys-haproxy-timeouts", |program| behind(HaproxyTcp, program, HAPROXY_TIMEOUTS)),
 ];
 
@@ -123,6 +121,16 @@ fn slow_uplink(program: &Path) -> Option<Failures> {
     let lab = Laboratory::start_with(3, etcd_with_v2());
     let _slow = lab.slow_uplink(2_500_000, 320_000).ok()?;
     Some(start_in(&lab, program, Settings { value_bytes: 1_000_000, ..PATIENT }).finish_after(LENGTH))
+}
+
+/// Such a proxy hides which API the cluster serves, so the program must choose v2, the only one of Go's client.
+fn behind_a_proxy_for_one_directory(program: &Path) -> Option<Failures> {
+    let server = etcd_with_v2().start();
+    let directives = "if ($uri !~ ^/v2/keys/app/) { return 403; }";
+    let proxy = ReverseProxy::builder(NginxHttp1, &[server.endpoint()]).directives(directives).start();
+    let mut command = Command::new(program);
+    command.env("WORKLOAD_ONLY_V2", "1");
+    Some(Workload::start_on_keys(command, &[proxy.endpoint()], QUIET).finish_after(LENGTH))
 }
 
 fn behind(kind: ProxyKind, program: &Path, directives: &str) -> Option<Failures> {

@@ -86,6 +86,7 @@ int main(int argc, char **argv)
     etcd_config *config = etcd_config_new();
     /* The gets of Go's client, with which the rows compare, are local too. */
     etcd_config_set_quorum_reads(config, 0);
+    if (getenv("WORKLOAD_ONLY_V2") != NULL) etcd_config_set_protocol(config, ETCD_PROTOCOL_V2);
     if (*argv[3] != '\0') etcd_config_set_credentials(config, argv[3], argv[4]);
     for (int i = 5; i < argc; i++) etcd_config_add_endpoint(config, argv[i]);
     etcd_status status = etcd_client_new(config, &client, &error);
