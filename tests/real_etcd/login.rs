@@ -10,6 +10,7 @@ use etcd_client::kv::Txn;
 use etcd_client::{ApiCode, Client, Context, Error, ErrorKind, Outcome, kv};
 use etcd_test_clients::{PATIENT, client, config, ms, text};
 use etcd_test_support::etcd_program::skips_without;
+use etcd_test_support::transport::skips_over_tls;
 use etcd_test_support::{EtcdServer, TlsFiles, wait_until};
 
 /// Of v3 alone, with the user root, who may do everything.
@@ -332,7 +333,7 @@ fn calls_and_streams_with_the_token_of_a_former_cluster_go_on() {
 /// That etcd tells its release over gRPC only to a user.
 #[test]
 fn etcd_3_7_tells_the_revision_of_its_users_without_a_login() {
-    if skips_without(&["3.7"]) {
+    if skips_without(&["3.7"]) || skips_over_tls("every client has a login") {
         return;
     }
     let server = EtcdServer::builder().version("3.7").enable_v2(false).auth("root", "secret").start();

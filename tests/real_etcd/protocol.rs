@@ -6,6 +6,7 @@ use etcd_client::{ApiCode, Client, ErrorKind, Outcome, Protocol};
 use etcd_test_clients::{PATIENT, ValueText, client, config, starting_at_first};
 use etcd_test_support::etcd_program::skips_without;
 use etcd_test_support::relay::{Fault, Mode};
+use etcd_test_support::transport::skips_over_tls;
 use etcd_test_support::{EtcdCluster, EtcdServer, Relay, Reply, ScriptedServer, TlsFiles, free_port, wait_until};
 
 /// Writes and reads over whatever API it is, and gives which one it was.
@@ -56,6 +57,9 @@ fn v3_is_not_chosen_while_a_cluster_that_serves_v2_has_as_many_endpoints() {
 
 #[test]
 fn a_first_read_still_finds_the_majority_after_no_server_has_answered_grpc() {
+    if skips_over_tls("the scripted server has none") {
+        return;
+    }
     let [stray, own] = [(); 2].map(|()| EtcdServer::builder().enable_v2(false).start());
     client(&own.endpoint()).keys().set("/cluster", "own").wait().expect("a set");
     client(&stray.endpoint()).keys().set("/cluster", "stray").wait().expect("a set");
@@ -79,6 +83,9 @@ fn a_first_read_still_finds_the_majority_after_no_server_has_answered_grpc() {
 
 #[test]
 fn servers_without_v2_that_answer_no_grpc_yet_do_not_make_a_stray_one_the_majority() {
+    if skips_over_tls("the scripted server has none") {
+        return;
+    }
     let [stray, own] = [(); 2].map(|()| EtcdServer::builder().enable_v2(false).start());
     client(&own.endpoint()).keys().set("/cluster", "own").wait().expect("a set");
     let starting = ScriptedServer::always(Reply::v2_off()).hearing_id_queries();

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 use etcd_client::{ApiCode, Client, Config, Error, ErrorKind, LogLevel, Outcome, Protocol};
 use etcd_test_clients::{Journal, PATIENT, client, client_of_all, config};
 use etcd_test_support::etcd_program::skips_without;
+use etcd_test_support::transport::skips_over_tls;
 use etcd_test_support::{EtcdCluster, EtcdServer, Place, Relay, Reply, ScriptedServer, wait_until};
 
 use crate::without_v2::NO_V2_ANYWHERE;
@@ -78,7 +79,7 @@ fn a_client_does_not_choose_v3_beside_a_v2_store_that_is_in_use() {
 
 #[test]
 fn a_crowd_of_calls_asks_once_and_a_store_that_was_seen_counts_while_its_member_is_silent() {
-    if NO_V2_ANYWHERE.skips() {
+    if NO_V2_ANYWHERE.skips() || skips_over_tls("the relay finds a request by its text") {
         return;
     }
     let cluster = EtcdCluster::start(2);
@@ -184,7 +185,7 @@ fn a_v2_store_that_asks_for_a_login_is_in_use() {
 
 #[test]
 fn a_member_that_cannot_be_asked_blocks_nobody() {
-    if NO_V2_ANYWHERE.skips() {
+    if NO_V2_ANYWHERE.skips() || skips_over_tls("the scripted server has none") {
         return;
     }
     let cluster = EtcdCluster::start(3);
