@@ -49,7 +49,7 @@ measure-lock-contest:
 measure-%:
 	@[ '$*' = list ] || echo "There is no benchmark '$*'." >&2
 	@echo "NAME is one of: $(BENCHMARKS)"
-	@echo "Each takes 3 to 11 minutes on an idle machine, and docs/performance.md describes it."
+	@echo "Each takes up to 11 minutes on an idle machine, and docs/performance.md describes it."
 	@[ '$*' = list ]
 
 # The instructions, system calls and allocations of a call, in benches/counts.txt.
