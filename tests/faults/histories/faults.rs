@@ -97,7 +97,11 @@ impl Drop for StopWhenDropped<'_> {
 }
 
 /// What is done between two faults, so that each meets a running load.
-const BETWEEN: Lasts = Lasts::Writes(150);
+pub(crate) const BETWEEN: &[Lasts] = &[Lasts::Writes(150)];
+
+/// As many writes, with five time limits. After a member was out of reach, Debian's HAProxy can keep a connection to it
+/// that lacks the preface of HTTP/2, so that every third request times out.
+pub(crate) const BETWEEN_BEHIND_PROXY: &[Lasts] = &[Lasts::Writes(30); 5];
 
 /// The same fault, with the number of the member that the client uses.
 fn resolved(fault: Fault, cluster: &Laboratory, client: &LoadClient) -> Fault {
@@ -112,7 +116,7 @@ fn resolved(fault: Fault, cluster: &Laboratory, client: &LoadClient) -> Fault {
 
 /// Does one fault after another to a cluster under a running load, for as long as the settings say.
 pub(crate) fn drive(cluster: &Laboratory, client: &LoadClient, steps: impl Iterator<Item = Step>, progress: &Progress) {
-    drive_all(cluster, client, in_time(steps, 1), progress);
+    drive_all(cluster, client, in_time(steps, 1), BETWEEN, progress);
 }
 
 /// The items that are asked for while a load runs, and the first `least` in any case.
@@ -129,10 +133,16 @@ pub(crate) fn drive_all(
     cluster: &Laboratory,
     client: &LoadClient,
     steps: impl Iterator<Item = Step>,
+    between: &[Lasts],
     progress: &Progress,
 ) {
     let _telling = TellTheDead(cluster);
-    progress.wait(BETWEEN, "before the faults");
+    let let_load_run = |when: &str| {
+        for lasts in between {
+            progress.wait(*lasts, when);
+        }
+    };
+    let_load_run("before the faults");
     for step in steps {
         let fault = resolved(step.fault, cluster, client);
         println!("{:.3} s: {step:?}: {:?}", elapsed(), fault.victim);
@@ -140,7 +150,7 @@ pub(crate) fn drive_all(
             progress.wait(step.lasts, &format!("during {step:?}"));
             drop(broken);
             cluster.heal();
-            progress.wait(BETWEEN, &format!("after {step:?}"));
+            let_load_run(&format!("after {step:?}"));
         }
     }
 }

@@ -13,7 +13,7 @@ use etcd_test_clients::PATIENT;
 use etcd_test_support::{Api, EtcdServer, Laboratory, Oracle, V2Gateway, wait_for, wait_until};
 
 use crate::client_log::logging;
-use crate::faults::{Faulty, Progress, drive_all};
+use crate::faults::{BETWEEN, Faulty, Progress, drive_all};
 use crate::linearizable::{self, assert_in_order, assert_linearizable, without_answers};
 use crate::load_client::LoadClient;
 use crate::schedule::{Fault, Kind, Lasts, Step, Victim};
@@ -74,7 +74,7 @@ struct Stage<'a> {
 
 impl Stage<'_> {
     fn break_cluster(&self, step: Step) {
-        drive_all(self.laboratory, self.client, [step].into_iter(), self.progress);
+        drive_all(self.laboratory, self.client, [step].into_iter(), BETWEEN, self.progress);
     }
 
     /// The loads outwait the loss of the quorum, so it lasts until a gateway has refused a plain get.

@@ -11,7 +11,7 @@ use etcd_test_checker::{Answer, Call, Clock, History, linearizability};
 use etcd_test_support::Laboratory;
 
 use crate::client_log::logging;
-use crate::faults::{Progress, StopWhenDropped, drive, drive_all};
+use crate::faults::{BETWEEN_BEHIND_PROXY, Progress, StopWhenDropped, drive, drive_all};
 use crate::laboratory::laboratory;
 use crate::load_client::LoadClient;
 use crate::queue::{create, entries};
@@ -83,7 +83,9 @@ pub(crate) fn check_at(cluster: &Laboratory, endpoints: &[String], steps: impl I
     let workload = Workload::new("/keys", Seed::choose("keys"));
     let run = cluster.in_client_namespace(|| {
         let client = LoadClient::new(config(endpoints).protocol(Protocol::V3));
-        during(&client, &workload, "/keys", |progress| drive_all(cluster, &client, steps, progress))
+        during(&client, &workload, "/keys", |progress| {
+            drive_all(cluster, &client, steps, BETWEEN_BEHIND_PROXY, progress)
+        })
     });
     assert_linearizable(&run.history);
     assert_in_order("/keys", &run);

@@ -11,7 +11,7 @@ use etcd_client::Config;
 use etcd_test_checker::transactions::{Counts, History, Outcome, check};
 use etcd_test_support::{Authority, EtcdServer, Laboratory, TlsFiles};
 
-use crate::faults::{Progress, drive, drive_all};
+use crate::faults::{BETWEEN_BEHIND_PROXY, Progress, drive, drive_all};
 use crate::laboratory::laboratory;
 use crate::linearizable::without_answers;
 use crate::load_client::LoadClient;
@@ -30,7 +30,8 @@ fn assert_linearizable(history: &History) -> Counts {
 
 /// Checks the load of a client of these endpoints while `steps` happen to the cluster.
 pub(crate) fn check_at(laboratory: &Laboratory, endpoints: &[String], steps: impl Iterator<Item = Step> + Send) {
-    let faults = |client: &LoadClient, progress: &Progress| drive_all(laboratory, client, steps, progress);
+    let faults =
+        |client: &LoadClient, progress: &Progress| drive_all(laboratory, client, steps, BETWEEN_BEHIND_PROXY, progress);
     assert_linearizable(&Load::new("transactions").run_at(laboratory, endpoints, identity, faults));
 }
 
