@@ -293,6 +293,8 @@ impl Client {
         cleanup::finish(self, until);
         // The callback thread stops last, so that it still delivers the results of the calls that have just ended.
         let has_stopped = calls_left == 0 && self.runtime.stop(until) && self.callbacks.stop(until);
+        // Other connections end with their tasks, but an idle one on hyper has none.
+        self.pool.close_idle_http1();
         if has_stopped {
             return Ok(());
         }

@@ -4,7 +4,7 @@ use std::io::{Read, Write};
 use std::thread;
 
 use etcd_client::{Client, Context, ErrorKind, Outcome};
-use etcd_test_clients::{ValueText, client_over_v2, config_over_v2, kinds};
+use etcd_test_clients::{ValueText, client_over_v2, config_over_v2, kinds, ms};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::tls_server::{ANSWER, answer_all, read_request};
 use etcd_test_support::{Place, RawServer, Reply, ScriptedServer};
@@ -22,6 +22,18 @@ fn one_thread_uses_one_connection(protocol: Protocol) {
         operation.run(&client).expect(operation.name);
     }
     assert_eq!(member.connections(), 1);
+}
+
+#[on_both_protocols]
+fn a_close_ends_the_connections_that_rest(protocol: Protocol) {
+    let member = protocol.member(Answers);
+    let client = protocol.client_of([&member]);
+    // Over v2, reqwest carries the small value and hyper the large one.
+    for length in [1, 100_000] {
+        client.keys().set("/k", &"v".repeat(length)).wait().expect("an answer");
+    }
+    client.close(ms(30_000)).expect("closed");
+    member.wait_for_ended(member.connections());
 }
 
 // Go sends again on a fresh connection. A client that does not would fail every time here.
