@@ -30,7 +30,7 @@ fn a_close_ends_the_connections_that_rest(protocol: Protocol) {
     let client = protocol.client_of([&member]);
     // Over v2, reqwest carries the small value and hyper the large one.
     for length in [1, 100_000] {
-        client.keys().set("/k", &"v".repeat(length)).wait().expect("an answer");
+        client.keys().set("/k", "v".repeat(length)).wait().expect("an answer");
     }
     client.close(ms(30_000)).expect("closed");
     member.wait_for_ended(member.connections());
