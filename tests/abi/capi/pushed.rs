@@ -8,7 +8,7 @@ use etcd_client::capi::status::*;
 use etcd_test_support::{EtcdServer, Gate, refused_endpoint, wait_until};
 
 use crate::alone::{in_a_process_of_its_own, threads};
-use crate::harness::{Client, Failure, Queue, Response, Told, Watch, Watcher};
+use crate::harness::{Client, Config, Failure, Queue, Response, Told, Watch, Watcher};
 
 type Events = Arc<Mutex<Vec<Result<Response, Failure>>>>;
 
@@ -74,7 +74,9 @@ fn events_come_in_order_on_a_queue_and_without_one() {
 #[test]
 fn a_thousand_watches_run_in_one_thread_of_the_application() {
     let server = EtcdServer::start();
-    let (client, queue) = (Client::of(&server.endpoint()), Queue::default());
+    // The second set runs behind the start of all watches, which takes a debug build seconds of processor time.
+    let client = Config::new(&[server.endpoint()]).patient().build();
+    let queue = Queue::default();
     let index = client.set("/w", "zero").expect("set").index;
     let mut all = Vec::new();
     for _ in 0..1000 {
