@@ -48,6 +48,8 @@ fn an_idle_watcher_costs_little_memory_before_and_after_its_events() {
         client.set("/another", "v").expect("set");
         let (before, descriptors_before) = (resident_bytes(), descriptors());
         let watchers: Vec<_> = (0..WATCHERS).map(|_| started(&client, "/watched", index)).collect();
+        // The later watches have paused the earlier ones. On a busy machine, this round alone outlasts a wait's time limit.
+        watchers.iter().for_each(poll);
         // Some may have taken a connection that was idle before.
         let are_connected = || descriptors() + IDLE >= descriptors_before + WATCHERS;
         wait_until("every watch has its connection", || {
