@@ -99,6 +99,8 @@ func TestAForgottenWatcherIsStopped(t *testing.T) {
 	watcher := try(clientWith(t, etcd.Config{Endpoints: []string{url}, Protocol: 2}).Watcher("/a", patient)).ok(t)
 	connection := receive(t, connections)
 	defer connection.Close()
+	// A connection that has carried no request yet would outlive the watch, and wait for the next call.
+	try(connection.Read(make([]byte, 1))).ok(t)
 	runtime.KeepAlive(watcher)
 	hasEnded := inBackground(func() error { return try(io.Copy(io.Discard, connection)).err })
 	eventually(t, "the garbage collector has stopped the watch", func() bool {
