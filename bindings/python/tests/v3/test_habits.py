@@ -30,7 +30,8 @@ from libetcd_client import (
     Settings,
     Txn,
 )
-from libetcd_client._library import lib
+from libetcd_client._constants import ERR_NOT_READY
+from libetcd_client._library import lib, quick_lib
 
 from tests.cluster import Call, endpoints
 from tests.v3.support import WAIT, V3Test
@@ -94,7 +95,9 @@ class Guards(V3Test):
         with self.kv.watch("a") as watcher, self.client.keys.watch(key, after_index=self.client.keys.set(key, "0").index) as keys:
             revision = self.kv.put("a", "1").revision
             self.client.keys.set(key, "1")
-            with interrupted("etcd_kv_watcher_next"), interrupted("etcd_watcher_next"):
+            # An event that has already arrived would be taken without a wait.
+            never_ready = mock.patch.object(quick_lib, "etcd_watcher_try_next", return_value=ERR_NOT_READY)
+            with never_ready, interrupted("etcd_kv_watcher_next"), interrupted("etcd_watcher_next"):
                 self.assertRaises(KeyboardInterrupt, watcher.next)
                 self.assertRaises(KeyboardInterrupt, keys.next)
             self.assertLess(watcher.revision, revision)
