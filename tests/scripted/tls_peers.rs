@@ -5,12 +5,14 @@ use std::net::Shutdown;
 use std::os::unix::net::UnixListener;
 use std::process::Command;
 use std::sync::Arc;
+use std::sync::mpsc::{self, Receiver};
 
 use etcd_client::{Client, Error, ErrorKind, LogLevel, Outcome};
 use etcd_test_clients::{Journal, client_over_v2, config_over_v2, kinds, starting_at_first};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::certificates::LOCAL_NAMES;
 use etcd_test_support::tls_server::{ANSWER, answer_read_before_write, read_request};
+use etcd_test_support::waiting::CEILING;
 use etcd_test_support::{Authority, PrivateDir, RawServer, TlsFiles};
 use rustls::{ServerConfig, ServerConnection, StreamOwned};
 
@@ -274,36 +276,44 @@ fn a_call_that_waits_for_etcd_outlasts_hangups_but_not_an_answer_in_plain_text()
     assert_eq!(server.connections(), 4, "{message}");
 }
 
-/// A server of TLS over a Unix socket, for one connection after another.
-fn unix_server(path: &str, config: ServerConfig) {
+/// A server of TLS over a Unix socket, for one connection after another. It closes each after a write, and then says so.
+fn unix_server(path: &str, config: ServerConfig) -> Receiver<()> {
     let listener = UnixListener::bind(path).expect("listen");
     let config = Arc::new(config);
+    let (tell_closed, closed) = mpsc::channel();
     std::thread::spawn(move || {
         for stream in listener.incoming().flatten() {
             let session = ServerConnection::new(config.clone()).expect("a session");
             let mut stream = StreamOwned::new(session, stream);
-            // Closes after each answer: the next write must notice.
-            if read_request(&mut stream).is_some() {
+            while let Some(request) = read_request(&mut stream) {
                 let _ = stream.write_all(ANSWER.as_bytes());
-                stream.conn.send_close_notify();
                 let _ = stream.flush();
+                if request.starts_with("PUT ") {
+                    stream.conn.send_close_notify();
+                    let _ = stream.flush();
+                    drop(stream);
+                    let _ = tell_closed.send(());
+                    break;
+                }
             }
         }
     });
+    closed
 }
 
 #[test]
 fn tls_over_a_unix_socket_checks_for_localhost_or_the_name_that_is_set() {
     let (dir, authority) = (PrivateDir::on_disk(), Authority::new("tests"));
     let path = |name: &str| dir.path().join(name).display().to_string();
-    unix_server(&path("local"), authority.server(&["localhost"]).server_config(None));
+    let closed = unix_server(&path("local"), authority.server(&["localhost"]).server_config(None));
     unix_server(&path("named"), authority.server(&["etcd.example.com"]).server_config(None));
     let config =
         |name: &str| config_over_v2(&[]).endpoints([format!("unixs://{}", path(name))]).set("ca_pem", authority.pem());
     let client = Client::new(config("local")).expect("a client");
     for _ in 0..10 {
         client.keys().create("/foo", "bar").wait().expect("answered");
-        std::thread::sleep(std::time::Duration::from_millis(3));
+        // The next write must notice that. It could not if the close were still on its way.
+        closed.recv_timeout(CEILING).expect("the server closes");
     }
     let client = Client::new(config("named")).expect("a client");
     let message = refusal(client.keys().create("/foo", "bar").wait());
