@@ -1,7 +1,7 @@
 //! Copies of a prefix that stay identical to the server's while every member is killed and started again, the leader
 //! too, under writes of all kinds: one in a C program, one in this process, where a lost event is named.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread;
 use std::time::Duration;
@@ -22,20 +22,33 @@ const PATIENCE: Duration = Duration::from_secs(30);
 /// Every value of a tree, with the index of its last change.
 type Values = BTreeMap<String, (String, u64)>;
 
-/// Keeps its part of the tree moving until it is told to stop. Gives the index of each write that was acknowledged.
+#[derive(Debug)]
+struct Acknowledged {
+    index: u64,
+    key: String,
+    value: String,
+}
+
+/// Whether `write` sets this value with a TTL. Over v3, such a set ends with a refresh if the leader has changed. That
+/// gives the key a later index than that of its event.
+fn has_ttl(value: &str) -> bool {
+    value.parse().is_ok_and(|number: usize| number % 12 == 5)
+}
+
+/// Keeps its part of the tree moving until it is told to stop.
 fn write(
     client: &Client,
     dir: &str,
     stop: &AtomicBool,
     before_each: impl Fn(usize),
     progress: &AtomicUsize,
-) -> Vec<u64> {
+) -> Vec<Acknowledged> {
     let mut acknowledged = Vec::new();
     for number in (0usize..).take_while(|_| !stop.load(Ordering::Relaxed)) {
         before_each(progress.load(Ordering::Relaxed));
         let (key, value) = (format!("{dir}/sub-{}/{}", number % 2, number % 5), number.to_string());
         let written = match number % 12 {
-            5 => client.keys().set_with(&key, &value, &SetOptions::new().ttl(ms(1000))).wait(),
+            _ if has_ttl(&value) => client.keys().set_with(&key, &value, &SetOptions::new().ttl(ms(1000))).wait(),
             7 => client.keys().delete(&key).wait(),
             8 => client.keys().create(&key, &value).wait(),
             9 => client.keys().update(&key, &value).wait(),
@@ -46,7 +59,7 @@ fn write(
             _ => client.keys().set(&key, &value).wait(),
         };
         if let Ok(written) = written {
-            acknowledged.push(written.node().expect("a node").modified_index());
+            acknowledged.push(Acknowledged { index: written.node().expect("a node").modified_index(), key, value });
             progress.fetch_add(1, Ordering::Relaxed);
         }
     }
@@ -83,8 +96,13 @@ fn values_of(client: &Client, prefix: &str) -> Values {
 }
 
 /// Runs the writers while members die; `before_each` is called before each write with the number of those that were
-/// acknowledged so far. Gives the acknowledged indexes.
-fn under_load(cluster: &EtcdCluster, client: &Client, prefix: &str, before_each: impl Fn(usize) + Sync) -> Vec<u64> {
+/// acknowledged so far.
+fn under_load(
+    cluster: &EtcdCluster,
+    client: &Client,
+    prefix: &str,
+    before_each: impl Fn(usize) + Sync,
+) -> Vec<Acknowledged> {
     let (stop, progress) = (AtomicBool::new(false), AtomicUsize::new(0));
     let (stop, progress, before_each) = (&stop, &progress, &before_each);
     thread::scope(|scope| {
@@ -105,6 +123,8 @@ fn under_load(cluster: &EtcdCluster, client: &Client, prefix: &str, before_each:
 struct Mirror {
     values: Values,
     indexes: Vec<u64>,
+    /// The key and the value of each event.
+    seen: BTreeSet<(String, String)>,
     surprises: Vec<String>,
 }
 
@@ -115,10 +135,14 @@ impl Mirror {
             self.surprises.push(format!("not in order after {:?}: {event:?}", self.indexes.last()));
         }
         self.indexes.push(node.modified_index());
+        self.seen.insert((text(node.key()), text(node.value())));
         let before = event.prev_node().filter(|node| !node.is_dir());
+        let before = before.map(|node| (text(node.value()), node.modified_index()));
         let known = self.values.get(&text(node.key()));
-        if known != before.map(|node| (text(node.value()), node.modified_index())).as_ref() {
-            self.surprises.push(format!("{known:?} was known before {event:?}"));
+        let was_refreshed =
+            known.zip(before.as_ref()).is_some_and(|(known, before)| has_ttl(&known.0) && known.0 == before.0);
+        if known != before.as_ref() && !was_refreshed {
+            self.surprises.push(format!("{known:?} was known, and {before:?} came before {event:?}"));
         }
         match event.action() {
             Action::Delete | Action::CompareAndDelete | Action::Expire => {
@@ -131,6 +155,13 @@ impl Mirror {
                 self.values.insert(text(node.key()), (text(node.value()), node.modified_index()));
             }
         }
+    }
+
+    fn has_seen(&self, write: &Acknowledged) -> bool {
+        if has_ttl(&write.value) {
+            return self.seen.contains(&(write.key.clone(), write.value.clone()));
+        }
+        self.indexes.binary_search(&write.index).is_ok()
     }
 }
 
@@ -187,7 +218,7 @@ fn a_watch_of_a_tree_loses_nothing_while_every_member_is_restarted() {
 
     assert_eq!(mirrored.surprises, Vec::<String>::new(), "of {} events", mirrored.indexes.len());
     assert_eq!(mirrored.values, values_of(&client, prefix));
-    let lost: Vec<_> = acknowledged.iter().filter(|index| mirrored.indexes.binary_search(index).is_err()).collect();
+    let lost: Vec<_> = acknowledged.iter().filter(|write| !mirrored.has_seen(write)).collect();
     assert!(lost.is_empty(), "lost of {} acknowledged writes: {lost:?}", acknowledged.len());
     assert_eq!(
         quiet.next().timeout(PATIENCE).wait().expect("an event").value_text(),
