@@ -20,6 +20,7 @@ func (c *Client) do(ctx context.Context, begin func(*C.etcd_context) *C.etcd_fut
 	defer c.calls.Done()
 	ctx, cancel := c.limited(ctx)
 	defer cancel()
+	defer func() { awaitDeadline(ctx, err) }()
 	defer c.log.await(ctx, logPatience)
 	beginTurn()
 	defer endTurn()
@@ -116,7 +117,9 @@ func blockUntil(ctx context.Context, call func(cContext, cError) C.etcd_status) 
 	}
 	var cErr *C.etcd_error
 	status := call(carried.c, &cErr)
-	return explainCancellation(ctx, failure(status, cErr))
+	err := failure(status, cErr)
+	awaitDeadline(ctx, err)
+	return explainCancellation(ctx, err)
 }
 
 // Runs action in a goroutine when ctx ends. Once forget has returned, action is not running and never will.

@@ -5,6 +5,7 @@ import "C"
 
 import (
 	"context"
+	"errors"
 	"time"
 )
 
@@ -55,6 +56,19 @@ func (carried carried) end(ctx context.Context) {
 func (carried carried) endIfDone(ctx context.Context) {
 	if ctx.Err() != nil {
 		carried.end(ctx)
+	}
+}
+
+// How far Go's clock may be behind the library's. On Windows it moves in steps of up to 16 ms.
+const clockLag = 100 * time.Millisecond
+
+// The library's timer may be quicker than that of ctx, by which callers tell its end from other errors.
+func awaitDeadline(ctx context.Context, err error) {
+	if !errors.Is(err, ErrDeadlineExceeded) || ctx.Done() == nil {
+		return
+	}
+	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) <= clockLag {
+		<-ctx.Done()
 	}
 }
 

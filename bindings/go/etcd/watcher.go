@@ -3,10 +3,7 @@ package etcd
 // #include <etcd_client.h>
 import "C"
 
-import (
-	"context"
-	"time"
-)
+import "context"
 
 // Watcher gives the events of a key. Stop it; one that is forgotten is stopped when the garbage collector finds it. It keeps
 // its client from being closed as garbage.
@@ -61,10 +58,6 @@ func (w *Watcher) Next(ctx context.Context) (*Response, error) {
 		return C.etcd_future_take_response(future, &response, cErr)
 	})
 	if err != nil {
-		// The library's timer may be quicker than that of ctx, by which callers tell its end from an error of the watch.
-		if deadline, ok := ctx.Deadline(); ok && ctx.Done() != nil && time.Until(deadline) <= 0 {
-			<-ctx.Done()
-		}
 		return nil, err
 	}
 	defer C.etcd_response_free(response)

@@ -127,11 +127,36 @@ func (late lateContext) Deadline() (time.Time, bool) {
 	return deadline.Add(-100 * time.Millisecond), true
 }
 
+// A context whose clock still shows time left when the library's deadline has passed, as Go's coarse one does on Windows.
+type laggingContext struct{ context.Context }
+
+func (laggingContext) Deadline() (time.Time, bool) {
+	return time.Now().Add(40 * time.Millisecond), true
+}
+
 func TestTheDeadlineOfAWatchIsNoEvent(t *testing.T) {
 	ctx, cancel := context.WithTimeout(testContext(t), 150*time.Millisecond)
 	defer cancel()
 	for event := range must[<-chan etcd.Event](t)(testClient(t).Watch(lateContext{ctx}, testKey(t), nil)) {
 		t.Fatal(event)
+	}
+}
+
+func TestACallThatEndsAtItsDeadlineReturnsWhenItsContextHasEnded(t *testing.T) {
+	url, _ := silentServer(t)
+	client := clientWith(t, etcd.Config{Endpoints: []string{url}, Protocol: 3})
+	watcher := try(client.Watcher("/a", nil)).ok(t)
+	defer watcher.Stop()
+	for name, call := range map[string]func(context.Context) error{
+		"Next": func(ctx context.Context) error { return try(watcher.Next(ctx)).err },
+		"Get":  func(ctx context.Context) error { return try(client.KV().Get(ctx, "a")).err },
+	} {
+		ctx, cancel := context.WithTimeout(testContext(t), 300*time.Millisecond)
+		err := call(laggingContext{ctx})
+		if !errors.Is(err, context.DeadlineExceeded) || ctx.Err() == nil {
+			t.Errorf("%s has returned %v, and its context has the error %v", name, err, ctx.Err())
+		}
+		cancel()
 	}
 }
 
