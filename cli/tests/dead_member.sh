@@ -28,9 +28,13 @@ expect_code 0; [[ $out != *prevNode* ]] || fail "it was written twice"
 wait_until is_healthy
 freeze_etcd 1
 # The others need a moment to elect, if it was the leader.
-has_two() { etcdc health --timeout 1; [[ $out == *"2 of 3 members are healthy"* ]]; }
+has_two() { etcdc health --timeout 3; [[ $out == *"2 of 3 members are healthy"* ]]; }
 wait_until has_two
 expect_code 8; expect_out_has "m1  UNREACHABLE"
+# On 3.5 a new client gives the frozen member a second, so the list of members comes too late. The others are still checked.
+has_two_in_a_second() { etcdc health --timeout 1; [[ $out == *"2 of 3 "* ]]; }
+wait_until has_two_in_a_second
+expect_code 8; [[ $err != *"majority is lost"* ]] || fail "expected a majority"
 thaw_etcd 1
 
 kill_etcd 1

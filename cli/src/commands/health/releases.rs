@@ -1,7 +1,7 @@
 //! Whether the checks may use v2, which crashes any member on etcd 3.6. That member need not be an endpoint.
 
 use std::sync::{Condvar, Mutex, PoisonError};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use etcd_client::{Error, ErrorKind, ServerVersion};
 
@@ -17,7 +17,8 @@ pub enum V2Risk {
 pub struct Releases {
     state: Mutex<State>,
     changed: Condvar,
-    /// How long a check waits for the other members. None means until all have answered or failed.
+    start: Instant,
+    /// How long after the start a check waits for the other members. None means until all have answered or failed.
     patience: Option<Duration>,
 }
 
@@ -30,7 +31,8 @@ impl Releases {
     pub fn new(members: usize, patience: Option<Duration>) -> Releases {
         // A lone member on 3.6 refuses v2 by itself.
         let verdict = if members < 2 { Some(V2Risk::None) } else { None };
-        Releases { state: Mutex::new(State { silent_members: members, verdict }), changed: Condvar::new(), patience }
+        let state = Mutex::new(State { silent_members: members, verdict });
+        Releases { state, changed: Condvar::new(), start: Instant::now(), patience }
     }
 
     /// Takes one member's answer, or None if it cannot be asked.
@@ -51,8 +53,8 @@ impl Releases {
     /// Waits for the answers that decide it.
     pub fn risk(&self) -> V2Risk {
         let state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
-        let patience = self.patience.unwrap_or(Duration::MAX);
-        let waited = self.changed.wait_timeout_while(state, patience, |state| state.verdict.is_none());
+        let time_left = self.patience.unwrap_or(Duration::MAX).saturating_sub(self.start.elapsed());
+        let waited = self.changed.wait_timeout_while(state, time_left, |state| state.verdict.is_none());
         waited.unwrap_or_else(PoisonError::into_inner).0.verdict.unwrap_or(V2Risk::Possible)
     }
 }
@@ -88,5 +90,15 @@ mod tests {
         assert_eq!(risk_of(3, &["3.5.21", "3.5.21", "3.5.9"]), V2Risk::None);
         assert_eq!(risk_of(3, &["3.5.21", "3.6.4"]), V2Risk::Certain);
         assert_eq!(risk_of(3, &["3.4.23"]), V2Risk::None);
+    }
+
+    #[test]
+    fn a_check_that_asks_late_does_not_wait_for_a_silent_member_again() {
+        let patience = Duration::from_millis(500);
+        let releases = Releases::new(3, Some(patience));
+        assert_eq!(releases.risk(), V2Risk::Possible);
+        let start = Instant::now();
+        assert_eq!(releases.risk(), V2Risk::Possible);
+        assert!(start.elapsed() < patience);
     }
 }

@@ -111,7 +111,8 @@ impl Survey {
 
     fn check(&mut self, plan: &Plan<'_>) {
         let has_list = self.has_list();
-        let releases = Releases::new(self.probes.len(), plan.client.request_timeout().map(|timeout| timeout / 3));
+        // The list has taken half of the timeout at most, so this wait also ends by three quarters.
+        let releases = Releases::new(self.probes.len(), plan.client.request_timeout().map(|timeout| timeout / 4));
         thread::scope(|scope| {
             for probe in &mut self.probes {
                 scope.spawn(|| probe.run(plan, &releases));
