@@ -38,7 +38,6 @@ func (c *cluster) translate(ctx context.Context, err error) error {
 	case etcd.ErrCanceled:
 		return context.Canceled
 	case etcd.ErrDeadlineExceeded:
-		awaitPassedDeadline(ctx)
 		return context.DeadlineExceeded
 	}
 	if !isUnavailable(failure) {
