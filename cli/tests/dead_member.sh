@@ -48,8 +48,9 @@ etcdc --json health; expect_code 8; expect_json "$SCRATCH/out"
 # The first endpoint is chosen at random: in the end the dead one is met, and named, and the value comes all the same.
 has_met_the_dead() {
     etcdc get /k; expect_code 0; expect_out v
-    [ -z "$err" ] || { expect_err_has "etcdc: warning: endpoint $dead failed: cannot connect"; return 0; }
-    return 1
+    # On 3.5 it also warns that the dead member could serve v2.
+    [ -z "$err" ] || expect_err_has "$dead"
+    [[ $err == *"etcdc: warning: endpoint $dead failed: cannot connect"* ]]
 }
 wait_until has_met_the_dead
 
