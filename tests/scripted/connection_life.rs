@@ -68,16 +68,23 @@ fn a_connection_that_has_proved_silent_takes_the_idle_ones_along(protocol: Proto
     let member = protocol.member(WaitsAt(Place::Start, gate.clone()));
     let relay = Relay::to(member.endpoint());
     let client = protocol.client_with(&[relay.endpoint()], |config: Config| config.set("batch_reads", "false"));
+    let call_on_own_connection = || match protocol {
+        Protocol::V2 => drop(client.keys().get("/k").context(&Context::new()).wait().expect("an answer")),
+        // Small requests would share one.
+        Protocol::V3 => {
+            drop(client.kv().put("k", vec![0; 100_000]).context(&Context::new()).wait().expect("an answer"))
+        }
+    };
     thread::scope(|scope| {
-        // Calls that have waited for so long do not share a connection over v3 either.
         for calls in 1..=THREADS {
-            scope.spawn(|| client.keys().get("/k").context(&Context::new()).wait().expect("an answer"));
+            scope.spawn(call_on_own_connection);
             member.wait_for_calls(calls);
-            thread::sleep(Duration::from_millis(250));
         }
         gate.open();
     });
-    assert!(member.connections() > 1);
+    assert_eq!(member.connections(), THREADS);
+    // Silence is measured against the round trip, which the wait at the gate has lengthened.
+    client.keys().get("/k").wait().expect("a quick answer");
     relay.forget_connections();
     // It has too little time for a second copy.
     let lost = client.keys().get("/k").timeout(ms(240)).wait();

@@ -1,6 +1,7 @@
 //! A connection fails under many calls. Each gets the right outcome, and the next call gets a new connection.
 
 use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
 
 use etcd_client::{Client, Context, Error, ErrorKind, Outcome};
 use etcd_test_clients::ms;
@@ -74,22 +75,30 @@ fn losing_connections() -> ScriptedGrpc {
     })
 }
 
-/// The client counts silence from its last read, which the acknowledgement of the last ping proves.
-fn wait_for_silence(server: &ScriptedGrpc) {
+/// A client that has made one call, and the time that this took. Its estimate of the round trip is no longer than that.
+fn connected_with_round_trip(server: &ScriptedGrpc) -> (Client, Duration) {
+    let started = Instant::now();
+    let client = connected(server);
+    (client, started.elapsed())
+}
+
+/// The client counts silence from its last read, which the acknowledgement of the last ping proves, and allows for a round trip.
+fn wait_for_silence(server: &ScriptedGrpc, round_trip: Duration) {
     wait_until("the client has read everything", || server.pongs() >= CALLS);
-    std::thread::sleep(std::time::Duration::from_millis(250));
+    std::thread::sleep(round_trip + ms(250));
 }
 
 #[test]
 fn a_silent_connection_leaves_writes_undecided_and_is_closed() {
     let server = losing_connections();
-    let (client, context) = (connected(&server), Context::new());
+    let (client, round_trip) = connected_with_round_trip(&server);
+    let context = Context::new();
     let write = |_| {
         let result = client.kv().put("lost", "v").context(&context).wait();
         assert_eq!(status_and_outcome(result), (ErrorKind::Canceled, Outcome::MaybeApplied));
     };
     on_threads(CALLS, write, || {
-        wait_for_silence(&server);
+        wait_for_silence(&server, round_trip);
         context.cancel();
     });
     server.wait_for_ended(1);
@@ -100,10 +109,11 @@ fn a_silent_connection_leaves_writes_undecided_and_is_closed() {
 #[test]
 fn new_calls_avoid_a_silent_connection_on_which_others_still_wait() {
     let server = losing_connections();
-    let (client, context) = (connected(&server), Context::new());
+    let (client, round_trip) = connected_with_round_trip(&server);
+    let context = Context::new();
     let write = |_| drop(client.kv().put("lost", "v").context(&context).wait());
     on_threads(CALLS, write, || {
-        wait_for_silence(&server);
+        wait_for_silence(&server, round_trip);
         let result = client.kv().put("next", "v").timeout(ms(30_000)).wait();
         context.cancel();
         result.expect("a new connection");
