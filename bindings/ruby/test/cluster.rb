@@ -10,6 +10,10 @@ ENDPOINTS = ENV.fetch("ETCD_ENDPOINTS") do
   abort "ETCD_ENDPOINTS is not set: these tests need an etcd. From the top of the source tree, scripts/with-etcd starts one."
 end
 
+# Ruby keeps the native thread of a Thread for three seconds after its end, and cannot be asked about it. Before 3.3, it crashes
+# if one that has used the ffi gem goes just as the process exits (Ruby's bug 19580).
+Minitest.after_run { sleep 3.5 } if defined?(FFI) && RUBY_VERSION < "3.3"
+
 class ClusterTest < Minitest::Test
   # Threads of a test may be the first to ask for its key or client, and must all get the same one.
   LAZY = Monitor.new
