@@ -33,6 +33,8 @@ macro_rules! schedules {
 }
 
 schedules! {
+    a_call_of_the_keys_api_meets_a_third_expired_token,
+    a_stream_that_has_lost_its_requests_uses_up_its_window,
     a_write_of_several_requests_stays_at_a_lagging_member,
     a_long_handshake_hides_a_silent_connection,
     a_lost_response_has_a_read_between_two_writes,

@@ -286,8 +286,12 @@ impl Program {
         };
         let expiries = self.etcd().token_expiries.get();
         let is_conflict = matches!(failure.kind(), ErrorKind::Condition | ErrorKind::Locked | ErrorKind::LeaseLost);
+        // The keys API has one code for every refusal of a user.
+        let is_token_rejected = failure.to_string().contains("invalid auth token");
         let is_explained = match (failure.kind(), failure.api_code()) {
-            (_, Some(ApiCode::INVALID_AUTH_TOKEN)) if expiries > earlier_expiries.max(2) && self.calm().is_none() => {
+            (_, Some(ApiCode::INVALID_AUTH_TOKEN | ApiCode::UNAUTHORIZED))
+                if is_token_rejected && expiries > earlier_expiries.max(2) && self.calm().is_none() =>
+            {
                 self.judge().except(Exception::TokenHasExpiredThrice);
                 true
             }
