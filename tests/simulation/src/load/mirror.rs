@@ -169,10 +169,19 @@ impl<'a> Mirrored<'a> {
         let (program, known, calm) = (self.program, self.mirror.revision().unwrap_or(0), self.program.calm());
         let result = program.call("changed", Limit::Deadline(3000), blocking(self.mirror.changed(known)));
         let cluster = program.etcd().cluster();
-        // A stream that has lost only its requests delivers until its window is used up, however late that is.
-        let notice_time = if program.trouble().has_silent_connections() { 2 * MAX_AGE } else { NOTICE_TIME };
-        let earlier =
-            cluster.state.store.changes(known, cluster.revision_at(machine::now().saturating_sub(notice_time)));
+        let revision_before = |time| cluster.revision_at(machine::now().saturating_sub(time));
+        let noticed = revision_before(NOTICE_TIME);
+        let mut due = noticed;
+        // A stream that has lost only its requests delivers until its window is used up, however late that is. That
+        // does not excuse a wait for what the mirror has received.
+        if program.trouble().has_silent_connections() {
+            let received = self.mirror.revision().unwrap_or(0);
+            due = noticed.min(received).max(revision_before(2 * MAX_AGE));
+        }
+        if result.is_err() && due < noticed {
+            program.judge().count("waits on a stalled stream", 1);
+        }
+        let earlier = cluster.state.store.changes(known, due);
         // A key that came and went may be skipped, so only one that is still there counts.
         let is_kept = |key: &[u8]| self.range.contains(key) && cluster.state.store.get(key, i64::MAX).is_some();
         // The first state can take longer than the wait.

@@ -293,6 +293,7 @@ impl Program {
                 if is_token_rejected && expiries > earlier_expiries.max(2) && self.calm().is_none() =>
             {
                 self.judge().except(Exception::TokenHasExpiredThrice);
+                self.judge().count("third expired tokens", 1);
                 true
             }
             (ErrorKind::InvalidResponse, _)
