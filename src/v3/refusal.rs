@@ -91,6 +91,11 @@ fn unauthorized(refusal: Refusal, endpoint: &Endpoint, status: Status) -> Error 
 
 /// The message for an auth failure. It starts with v3's reason, because v2 has one vague text for all of them.
 pub fn auth_failure_message(refusal: &Refusal, endpoint: &str, advice: &str) -> String {
+    let advice = match RefusalCode::of(refusal) {
+        // The caller's advice is about users and permissions, which a refused token says nothing against.
+        Some(code @ (RefusalCode::InvalidAuthToken | RefusalCode::AuthOldRevision)) => code.advice(),
+        _ => advice,
+    };
     match &refusal.explanation {
         Some(meaning) => format!("{meaning} at {endpoint} ({})", refusal.message),
         None if refusal.message.contains("user name is empty") => {

@@ -215,7 +215,8 @@ refusals! {
         => "leave the user root and its role as they are, and grant only ranges that end after their start";
     InvalidAuthToken = 1051: "etcdserver: invalid auth token", [16; 4], Refused
         | "auth: invalid auth token", [2, 2, 0, 0], Refused
-        => "check the client's credentials, and that all members have the same --auth-token";
+        => "try again, with a new token if you gave the client one; if that fails, check the client's credentials, and \
+            that all members have the same --auth-token";
     AuthOldRevision = 1016: "etcdserver: revision of auth store is old", [3; 4], Refused
         // The text before 3.4.19 and 3.5.2.
         | "auth: revision in header is old", [2, 2, 0, 0], Refused

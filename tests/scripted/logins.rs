@@ -117,6 +117,22 @@ fn a_server_that_takes_no_token_is_not_asked_for_ever() {
 }
 
 #[test]
+fn every_api_advises_a_new_try_after_a_refused_token() {
+    for words in ["etcdserver: invalid auth token", "etcdserver: revision of auth store is old"] {
+        let server = ScriptedGrpc::always(GrpcReply::refusal(UNAUTHENTICATED, words));
+        let client = Client::new(config(&server.endpoint()).set("token", "expired")).expect("a client");
+        let failures = [
+            client.kv().get("a").wait().expect_err("the native API"),
+            client.keys().get("/a").wait().expect_err("the keys API"),
+            client.members().list().wait().expect_err("the members API"),
+        ];
+        for failure in failures {
+            assert!(failure.to_string().contains("try again, with a new token"), "{failure}");
+        }
+    }
+}
+
+#[test]
 fn a_wrong_password_ends_the_call_before_it_is_sent() {
     let words = "etcdserver: authentication failed, invalid user ID or password";
     let server = ScriptedGrpc::always(GrpcReply::refusal(INVALID_ARGUMENT, words));
