@@ -159,7 +159,7 @@ schedules! {
     a_distant_refresh_of_a_busy_key_never_succeeds: "calls and events of shared keys",
     a_resent_set_uses_a_lease_that_another_client_revokes: "calls and events of shared keys",
     a_read_during_an_election_invents_a_ttl: "calls and events of shared keys",
-    a_slow_login_brings_a_third_expired_token: "third expired tokens",
+    a_slow_login_brings_a_third_expired_token,
     a_distant_change_of_a_directory_ttl_gives_up_after_one_write: "calls and events of shared keys",
     the_lease_of_a_distant_set_ends_before_it_has_found_its_place: "calls and events of shared keys",
     a_tenant_cannot_create_a_key_in_its_directory: "calls and events of shared keys",
