@@ -189,6 +189,17 @@ static void with_ever_more(const char *what, etcd_status (*run)(const char *, si
           ending == 0 ? "given" : WIFSIGNALED(ending) ? "the end of the process" : "another error");
 }
 
+/* Whether frames pile up before the call takes them depends on who runs first, so this needs many tries. */
+static void with_many_limits(const char *what, etcd_status (*run)(const char *, size_t), const char *argument)
+{
+    int failures = 0;
+    for (size_t bytes = 4 * MIB; bytes < 7 * MIB; bytes += 7777) {
+        int ending = run_alone(run, argument, bytes);
+        if (!WIFEXITED(ending) || (WEXITSTATUS(ending) != ENOUGH && WEXITSTATUS(ending) != REFUSED)) failures++;
+    }
+    CHECK(failures == 0, "%s: %d limits gave neither a result nor the error for memory", what, failures);
+}
+
 /* In a process of its own, so that the cases inherit no freed memory. */
 static void in_a_child(void (*act)(etcd_client *))
 {
@@ -229,6 +240,7 @@ int main(void)
     in_a_child(write_keys);
     with_ever_more("a mirror of many keys", mirror_state, test_key("small/"));
     with_ever_more("a mirror of large values", mirror_state, test_key("large/"));
+    with_many_limits("frames that wait for a mirror", mirror_state, test_key("large/"));
     with_ever_more("a mirror that grows", mirror_growth, test_key("growing/"));
     with_ever_more("the state of a watcher", watcher_state, test_key("small/"));
     with_ever_more("a range", range, test_key("small/"));

@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 
 use tokio::io::{AsyncRead, AsyncWrite, BufReader, BufWriter, ReadBuf};
 
+use crate::common::memory::SmallAllocations;
 use crate::common::mutex::Mutex;
 use crate::net::grpc::error::{ClosedBeforeSettings, ConnectionError};
 use crate::net::socket::Socket;
@@ -43,6 +44,8 @@ struct State {
     is_between_frames: bool,
     /// Set while `BANDWIDTH_PONG` is held back.
     pong_due_at: Option<Instant>,
+    /// h2 queues frames up to a stream's window before a call takes any, and aborts if it has no memory for one.
+    frames: SmallAllocations,
 }
 
 impl Wire {
@@ -141,7 +144,10 @@ impl AsyncRead for Wire {
             (Ok(()), received) if is_first && received.starts_with(b"HTTP/1.") => {
                 return state.fail(ConnectionError::HttpOnly { is_not_found: false });
             }
-            (Ok(()), _) => return Poll::Ready(Ok(())),
+            (Ok(()), received) => match state.frames.add(received.len(), "an answer") {
+                Ok(()) => return Poll::Ready(Ok(())),
+                Err(error) => error.into(),
+            },
         };
         // The first error caused the others.
         let failure = state.closed_for_writing.take().map_or(failure, ConnectionError::from);
