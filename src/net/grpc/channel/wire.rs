@@ -11,7 +11,8 @@ use std::time::{Duration, Instant};
 
 use tokio::io::{AsyncRead, AsyncWrite, BufReader, BufWriter, ReadBuf};
 
-use crate::common::memory::SmallAllocations;
+use crate::common::error::Result;
+use crate::common::memory;
 use crate::common::mutex::Mutex;
 use crate::net::grpc::error::{ClosedBeforeSettings, ConnectionError};
 use crate::net::socket::Socket;
@@ -19,6 +20,9 @@ use crate::rt::clock;
 
 /// The size of the buffer each way. It holds several frames of the largest size.
 const BUFFER_SIZE: usize = 64 << 10;
+
+/// How many bytes h2 may read between two checks for free memory.
+const BYTES_BETWEEN_CHECKS: usize = 128 << 10;
 
 /// The frame that answers the ping by which gRPC for Go measures the bandwidth. It sends the next with the next request, so
 /// a prompt answer would double the packets of a lone call. Nothing fails while this one is unanswered.
@@ -44,8 +48,8 @@ struct State {
     is_between_frames: bool,
     /// Set while `BANDWIDTH_PONG` is held back.
     pong_due_at: Option<Instant>,
-    /// h2 queues frames up to a stream's window before a call takes any, and aborts if it has no memory for one.
-    frames: SmallAllocations,
+    /// How many bytes h2 has read since the last check for free memory.
+    unchecked_bytes: usize,
 }
 
 impl Wire {
@@ -103,6 +107,17 @@ impl State {
         Poll::Pending
     }
 
+    /// h2 queues frames up to a stream's window before a call takes any, and aborts if it has no memory for one.
+    /// `SmallAllocations` would ask for the whole headroom, which those frames are meant to use.
+    fn check_memory(&mut self, received: usize) -> Result<()> {
+        self.unchecked_bytes += received;
+        if self.unchecked_bytes < BYTES_BETWEEN_CHECKS {
+            return Ok(());
+        }
+        self.unchecked_bytes = 0;
+        memory::check_available(2 * BYTES_BETWEEN_CHECKS, "an answer")
+    }
+
     fn open_socket(&mut self) -> Option<&mut BufReader<BufWriter<Socket>>> {
         self.socket.as_mut().filter(|_| self.failure.is_none())
     }
@@ -144,7 +159,7 @@ impl AsyncRead for Wire {
             (Ok(()), received) if is_first && received.starts_with(b"HTTP/1.") => {
                 return state.fail(ConnectionError::HttpOnly { is_not_found: false });
             }
-            (Ok(()), received) => match state.frames.add(received.len(), "an answer") {
+            (Ok(()), received) => match state.check_memory(received.len()) {
                 Ok(()) => return Poll::Ready(Ok(())),
                 Err(error) => error.into(),
             },
