@@ -317,9 +317,12 @@ fn rereads(settings: &WatchSettings) -> bool {
     settings.reports == Reports::Changes && settings.front == Front::Kv
 }
 
-/// A server that refuses these reads can still serve the watch.
+/// A server that refuses these reads can still serve the watch. An outage or a lack of memory only puts the check off.
 fn unless_refused<T: Default>(found: Result<T>) -> Result<T> {
-    found.or_else(|error| if error.status() == Status::Cluster { Err(error) } else { Ok(T::default()) })
+    match found {
+        Err(error) if !matches!(error.status(), Status::Cluster | Status::NoMemory) => Ok(T::default()),
+        found => found,
+    }
 }
 
 /// How a watch has lost the history after its position.
@@ -489,5 +492,18 @@ impl KnownPut {
                 entry.mod_revision == self.mod_revision && entry.value.of(&found.buffer).starts_with(&self.value_start)
             })
         }))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_check_that_can_still_be_made_does_not_count_as_passed() {
+        let is_lost = |status| unless_refused::<bool>(Err(Error::new(status, "why"))).map_err(|error| error.status());
+        assert_eq!(is_lost(Status::Api), Ok(false));
+        assert_eq!(is_lost(Status::Cluster), Err(Status::Cluster));
+        assert_eq!(is_lost(Status::NoMemory), Err(Status::NoMemory));
     }
 }
