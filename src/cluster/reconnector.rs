@@ -61,12 +61,8 @@ impl Reconnector {
         self.failures.push(error);
     }
 
-    /// Marks the endpoint as failed and moves the pin past it. Returns an error once every endpoint has failed, or if this
-    /// process lacks memory, which is no endpoint's fault.
+    /// Marks the endpoint as failed and moves the pin past it. Returns an error only once every endpoint has failed.
     pub fn fail_over(&mut self, cluster: &Cluster, error: Error, endpoint: &Arc<Endpoint>) -> Result<()> {
-        if error.status() == Status::NoMemory {
-            return Err(error);
-        }
         let endpoints = cluster.ring.current();
         endpoints.pin_after(endpoint);
         self.record(error.clone().at(endpoint.url()));

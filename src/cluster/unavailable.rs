@@ -24,14 +24,9 @@ fn refused_by_all(list: &[Error]) -> Option<&Error> {
     list.last().filter(|_| list.iter().all(is_refusal))
 }
 
-/// A lack of memory ends a whole connection, and so can stand where an endpoint's failure would.
-fn lack_of_memory(list: &[Error]) -> Option<&Error> {
-    list.iter().find(|error| error.status() == Status::NoMemory)
-}
-
 /// Combines the errors of all endpoints into one.
 pub fn cluster_unavailable(list: Vec<Error>) -> Error {
-    if let Some(error) = lack_of_memory(&list).or_else(|| api_not_served(&list)).or_else(|| refused_by_all(&list)) {
+    if let Some(error) = api_not_served(&list).or_else(|| refused_by_all(&list)) {
         return error.clone().with_list(list);
     }
     let has_answered = |error: &Error| error.http_status() != 0 || Cause::of(error) >= Cause::Misconfigured;
@@ -131,14 +126,6 @@ mod tests {
             let error = cluster_unavailable(vec![failed(Status::Connect), failed(status)]);
             assert!(error.message().starts_with("why; why (") && error.message().ends_with(end), "{error}");
         }
-    }
-
-    #[test]
-    fn a_lack_of_memory_is_not_called_an_outage() {
-        let list = vec![Error::new(Status::Connect, "refused"), Error::new(Status::NoMemory, "no memory")];
-        let error = cluster_unavailable(list);
-        assert_eq!(error.status(), Status::NoMemory);
-        assert_eq!(error.list().len(), 2);
     }
 
     #[test]

@@ -22,3 +22,8 @@ pub async fn turn() {
         turned.0.notified().await;
     }
 }
+
+/// For a poll function that returns `Pending` only to let the other tasks run.
+pub fn wake_after_turn(context: &mut Context<'_>) {
+    _ = pin!(tokio::task::yield_now()).poll(context);
+}

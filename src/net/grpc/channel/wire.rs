@@ -11,18 +11,18 @@ use std::time::{Duration, Instant};
 
 use tokio::io::{AsyncRead, AsyncWrite, BufReader, BufWriter, ReadBuf};
 
-use crate::common::error::Result;
-use crate::common::memory;
 use crate::common::mutex::Mutex;
 use crate::net::grpc::error::{ClosedBeforeSettings, ConnectionError};
 use crate::net::socket::Socket;
 use crate::rt::clock;
+use crate::rt::turn::wake_after_turn;
 
 /// The size of the buffer each way. It holds several frames of the largest size.
 const BUFFER_SIZE: usize = 64 << 10;
 
-/// How many bytes h2 may read between two checks for free memory.
-const BYTES_BETWEEN_CHECKS: usize = 128 << 10;
+/// After h2 has read this much, the calls get their turn. It would otherwise queue a whole window of frames before a call
+/// could check that there is memory for its response, and it aborts if it has none for a frame.
+const MAX_READ_IN_TURN: usize = 256 << 10;
 
 /// The frame that answers the ping by which gRPC for Go measures the bandwidth. It sends the next with the next request, so
 /// a prompt answer would double the packets of a lone call. Nothing fails while this one is unanswered.
@@ -40,6 +40,8 @@ struct State {
     socket: Option<BufReader<BufWriter<Socket>>>,
     /// Whether a write has had to wait since the turn began.
     is_backed_up: bool,
+    /// How many bytes h2 has read since the turn began.
+    read_in_turn: usize,
     /// A server sends its refusal and then closes, but a write may see the close first. So only the read then ends the
     /// connection, and what is written meanwhile is discarded.
     closed_for_writing: Option<io::Error>,
@@ -48,8 +50,6 @@ struct State {
     is_between_frames: bool,
     /// Set while `BANDWIDTH_PONG` is held back.
     pong_due_at: Option<Instant>,
-    /// How many bytes h2 has read since the last check for free memory.
-    unchecked_bytes: usize,
 }
 
 impl Wire {
@@ -79,7 +79,9 @@ impl Wire {
 
     /// Call this before h2 is polled.
     pub fn begin_turn(&self) {
-        self.0.lock().is_backed_up = false;
+        let mut state = self.0.lock();
+        state.is_backed_up = false;
+        state.read_in_turn = 0;
     }
 
     /// Call this after h2 was polled. It sends all that h2 has written.
@@ -105,17 +107,6 @@ impl State {
     fn fail<T>(&mut self, failure: ConnectionError) -> Poll<T> {
         self.failure = Some(failure);
         Poll::Pending
-    }
-
-    /// h2 queues frames up to a stream's window before a call takes any, and aborts if it has no memory for one.
-    /// `SmallAllocations` would ask for the whole headroom, which those frames are meant to use.
-    fn check_memory(&mut self, received: usize) -> Result<()> {
-        self.unchecked_bytes += received;
-        if self.unchecked_bytes < BYTES_BETWEEN_CHECKS {
-            return Ok(());
-        }
-        self.unchecked_bytes = 0;
-        memory::check_available(2 * BYTES_BETWEEN_CHECKS, "an answer")
     }
 
     fn open_socket(&mut self) -> Option<&mut BufReader<BufWriter<Socket>>> {
@@ -148,6 +139,10 @@ impl State {
 impl AsyncRead for Wire {
     fn poll_read(self: Pin<&mut Self>, context: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
         let state = &mut *self.0.lock();
+        if state.read_in_turn >= MAX_READ_IN_TURN {
+            wake_after_turn(context);
+            return Poll::Pending;
+        }
         let Some(socket) = state.open_socket() else { return Poll::Pending };
         let is_first = socket.get_ref().get_ref().byte_counts().read() == 0;
         let before = buffer.filled().len();
@@ -159,10 +154,10 @@ impl AsyncRead for Wire {
             (Ok(()), received) if is_first && received.starts_with(b"HTTP/1.") => {
                 return state.fail(ConnectionError::HttpOnly { is_not_found: false });
             }
-            (Ok(()), received) => match state.check_memory(received.len()) {
-                Ok(()) => return Poll::Ready(Ok(())),
-                Err(error) => error.into(),
-            },
+            (Ok(()), received) => {
+                state.read_in_turn += received.len();
+                return Poll::Ready(Ok(()));
+            }
         };
         // The first error caused the others.
         let failure = state.closed_for_writing.take().map_or(failure, ConnectionError::from);
