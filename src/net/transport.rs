@@ -15,6 +15,7 @@ use super::dns::addresses::Route;
 #[cfg(feature = "test-simulation")]
 use crate::common::simulation;
 use crate::ffi::send_queue;
+use crate::rt::turn::wake_after_turn;
 
 /// The kernel is asked how far a request has got only while so much may be on its way, since that costs a system call.
 pub const LARGE_UPLOAD: u64 = 32 << 10;
@@ -144,7 +145,9 @@ impl Transport {
             return Poll::Ready(());
         }
         self.bytes_since_yield = 0;
-        context.waker().wake_by_ref();
+        // Woken at once, this task could run many times before a call takes what h2 has read, and h2 aborts if it has no
+        // memory for another frame.
+        wake_after_turn(context);
         Poll::Pending
     }
 

@@ -15,14 +15,9 @@ use crate::common::mutex::Mutex;
 use crate::net::grpc::error::{ClosedBeforeSettings, ConnectionError};
 use crate::net::socket::Socket;
 use crate::rt::clock;
-use crate::rt::turn::wake_after_turn;
 
 /// The size of the buffer each way. It holds several frames of the largest size.
 const BUFFER_SIZE: usize = 64 << 10;
-
-/// After h2 has read this much, the calls get their turn. It would otherwise queue a whole window of frames before a call
-/// could check that there is memory for its response, and it aborts if it has none for a frame.
-const MAX_READ_IN_TURN: usize = 256 << 10;
 
 /// The frame that answers the ping by which gRPC for Go measures the bandwidth. It sends the next with the next request, so
 /// a prompt answer would double the packets of a lone call. Nothing fails while this one is unanswered.
@@ -40,8 +35,6 @@ struct State {
     socket: Option<BufReader<BufWriter<Socket>>>,
     /// Whether a write has had to wait since the turn began.
     is_backed_up: bool,
-    /// How many bytes h2 has read since the turn began.
-    read_in_turn: usize,
     /// A server sends its refusal and then closes, but a write may see the close first. So only the read then ends the
     /// connection, and what is written meanwhile is discarded.
     closed_for_writing: Option<io::Error>,
@@ -79,9 +72,7 @@ impl Wire {
 
     /// Call this before h2 is polled.
     pub fn begin_turn(&self) {
-        let mut state = self.0.lock();
-        state.is_backed_up = false;
-        state.read_in_turn = 0;
+        self.0.lock().is_backed_up = false;
     }
 
     /// Call this after h2 was polled. It sends all that h2 has written.
@@ -139,10 +130,6 @@ impl State {
 impl AsyncRead for Wire {
     fn poll_read(self: Pin<&mut Self>, context: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
         let state = &mut *self.0.lock();
-        if state.read_in_turn >= MAX_READ_IN_TURN {
-            wake_after_turn(context);
-            return Poll::Pending;
-        }
         let Some(socket) = state.open_socket() else { return Poll::Pending };
         let is_first = socket.get_ref().get_ref().byte_counts().read() == 0;
         let before = buffer.filled().len();
@@ -154,10 +141,7 @@ impl AsyncRead for Wire {
             (Ok(()), received) if is_first && received.starts_with(b"HTTP/1.") => {
                 return state.fail(ConnectionError::HttpOnly { is_not_found: false });
             }
-            (Ok(()), received) => {
-                state.read_in_turn += received.len();
-                return Poll::Ready(Ok(()));
-            }
+            (Ok(()), _) => return Poll::Ready(Ok(())),
         };
         // The first error caused the others.
         let failure = state.closed_for_writing.take().map_or(failure, ConnectionError::from);
