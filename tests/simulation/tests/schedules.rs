@@ -33,6 +33,8 @@ macro_rules! schedules {
 }
 
 schedules! {
+    the_deadline_of_an_update_passes_during_its_second_commit: "updates that end during a later commit",
+    calls_hold_aged_connections_through_an_outage: "aged connections that calls have held",
     a_call_of_the_keys_api_meets_a_third_expired_token: "third expired tokens",
     a_stream_that_has_lost_its_requests_uses_up_its_window: "waits on a stalled stream",
     a_write_of_several_requests_stays_at_a_lagging_member,

@@ -54,25 +54,26 @@ pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, tr
     // While no member answers, each gets two copies of a read, on at most 64 connections. The first copies can be on
     // another 64, which the server has closed to new calls because of their age.
     let per_member = if schedule.setup.rules.max_age_ms.is_some() { 2 * 64 } else { 64 };
-    let (copies, members) = (2 * at_once.sum::<u64>(), schedule.setup.members.max(2) as u64);
+    let at_once: u64 = at_once.sum();
+    let (copies, members) = (2 * at_once, schedule.setup.members.max(2) as u64);
     let crowded =
         schedule.setup.rules.max_streams.map_or(0, |max| members * copies.div_ceil(max.into()).min(per_member));
+    // A call that waits through an outage keeps its connection open, although that has aged and takes no other call.
+    let held = schedule.setup.rules.max_age_ms.map_or(0, |ms| at_once.min(members * trouble * 1000 / ms));
     // Calls, watches and renewals each replace a connection that has aged.
     let aged = schedule.setup.rules.max_age_ms.map_or(0, |ms| 3 * clients * seconds * 1000 / ms);
     // A balanced client checks up to two better members, each on a connection of its own, in a hurry four times a second.
     let trials = if schedule.settings.balanced { 2 } else { 0 };
     let newcomers = schedule.loads.iter().filter(|load| load.work == Work::Newcomers).count() as u64;
     let most_sockets = traffic.iter().map(|traffic| traffic.most_sockets).max().unwrap_or(0);
+    let sockets = (1 + effort.tenants) * (MAX_SOCKETS + racing) + background + crowded + 9 * newcomers + trials;
+    judge.count("aged connections that calls have held", most_sockets.saturating_sub(sockets).min(held) as usize);
     // A request that a proxy refuses never reaches etcd. Calls that wait for it share five of those in a second.
     let refused = effort.failed_calls + if schedule.settings.wait_for_ready { 5 * clients * trouble } else { 0 };
     // The key and the header of a call are also sent when it shares a request.
     let batched = effort.calls.saturating_sub(requests.len() as u64);
     let costs = [
-        (
-            Check::OpenConnections,
-            most_sockets,
-            (1 + effort.tenants) * (MAX_SOCKETS + racing) + background + crowded + 9 * newcomers + trials,
-        ),
+        (Check::OpenConnections, most_sockets, sockets + held),
         (
             Check::Connects,
             traffic.iter().map(|traffic| traffic.connects).sum(),

@@ -22,6 +22,10 @@ pub fn check_doubt(shared: &Shared, client: usize, began: Duration, time: Option
         || shared.is_over.get()
     {
         shared.judge.except(Exception::WriteWasInterrupted);
+    } else if failure.to_string().contains("lost to conflicts") {
+        // The earlier tries have left its last commit only the rest of the time.
+        shared.judge.count("updates that end during a later commit", 1);
+        shared.judge.except(Exception::WriteWasInterrupted);
     } else if failure.kind() != ErrorKind::Io && !shared.availability.has_held(shared, client, began, MIN_TIME) {
         shared.judge.except(Exception::QuorumWasOutOfReach);
     } else {
