@@ -192,7 +192,8 @@ impl EndpointAttempt<'_> {
         Ok(decode(self.endpoint.url(), method, response, effect, self.api.config().max_body)?)
     }
 
-    async fn send_logged_in(
+    /// Like `send_up_to`, but takes and returns encoded messages.
+    pub async fn send_logged_in(
         &self,
         method: &'static str,
         message: Bytes,

@@ -86,6 +86,8 @@ impl Procedure for KvRequest {
             let read_set = self.read_set.as_deref();
             let message = if self.members_may_disagree(attempt.api) {
                 boxed_cold(|| attempt.send_agreed_txn(read_set, &self.message, self.effect)).await?
+            } else if let Some(max_response) = self.max_response {
+                attempt.send_logged_in(self.method(), self.message.clone(), self.effect, max_response).await?
             } else {
                 attempt.send_if(read_set, self.method(), self.message.clone(), self.effect).await?
             };

@@ -52,6 +52,8 @@ pub struct KvRequest {
     pub is_serializable: bool,
     /// Whether its keys lie in the client's namespace. Those of the keys API do not.
     pub has_namespace: bool,
+    /// Set for a read whose response has another limit than the client's, in bytes.
+    pub max_response: Option<usize>,
     pub(super) kind: PartKind,
     pub(super) rewrite: Rewrite,
     pub(super) nesting: usize,
@@ -90,6 +92,7 @@ impl KvRequest {
             is_guarded: false,
             is_serializable: true,
             has_namespace: !namespace.prefix().is_empty(),
+            max_response: None,
             kind: PartKind::Txn,
             rewrite: Rewrite::None,
             nesting: 0,

@@ -5,32 +5,26 @@
 //! state then compares its `Summary`, any other looks for the `LastEvent` of its former stream, and a lock or registration
 //! is told to read its keys again.
 
-use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::commits::MIN_RESTORE_TIME;
 use super::commits::{Commits, Moment};
 use super::last_event::LastEvent;
-use super::reads::{Deletes, History, newer_than};
+use super::reads::{Deletes, History};
 use super::restore_check;
+use super::summary::{Comparison, Summary};
+use crate::cluster::retry::is_transient;
 use crate::common::error::{Error, Result, ServerError};
-use crate::common::key_value::Entry;
-use crate::common::memory;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::grpc::status::Code;
 use crate::types::kv::events::Events;
-use crate::types::kv::options::{Front, Query, Reports, Sort, SortField, WatchSettings};
+use crate::types::kv::options::{Front, Query, Reports, WatchSettings};
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::wire::decode::index;
 
 /// etcd compares a range in one request, which may never end in time for more keys than this. A state comes in pages.
 const MANY_KEYS: i64 = 50_000;
-
-/// How many deleted keys a `Summary` remembers. A missing earlier delete shows in the number of keys, unless another
-/// difference cancels it out.
-const MAX_DELETES: usize = 4;
-const COMPARED_VALUE_LEN: usize = 64;
 
 /// A member's response to the request for a watch.
 #[derive(Clone)]
@@ -92,20 +86,25 @@ impl Continuity {
     /// no chunk, so even a state of one chunk can be mixed. `check` finds smaller differences, after the delivery.
     pub async fn check_state(&mut self, history: &History, state: &Events, cluster_id: u64) -> bool {
         (self.read_at, self.cluster_id) = (Moment::now(), cluster_id);
-        let count = Query { revision: state.revision, count_only: true, ..Query::default() };
-        state.chunks.is_empty()
-            || self.began_at.age() < MIN_RESTORE_TIME
-            || !matches!(history.get_range(count).await, Ok(Some(found)) if found.root.count != state.len() as i64)
+        if state.chunks.is_empty() || self.began_at.age() < MIN_RESTORE_TIME {
+            return true;
+        }
+        let counted = history.get_range(Query { revision: state.revision, count_only: true, ..Query::default() }).await;
+        // Without the count, the comparison follows however large the state is.
+        self.was_interrupted |= counted.is_err();
+        !matches!(counted, Ok(Some(found)) if found.root.count != state.len() as i64)
     }
 
-    pub fn on_events(&mut self, events: &Events, history: &History, settings: &WatchSettings) {
-        self.on_progress();
+    /// After an error the watch must stay at its position, because a restore could take these events back unnoticed.
+    pub fn on_events(&mut self, events: &Events, history: &History, settings: &WatchSettings) -> Result<()> {
         if let Some(creation) = &self.accepted {
-            creation.last_event.record(events, history.namespace().prefix());
+            creation.last_event.record(events, history.namespace().prefix())?;
         }
         if settings.state && !rereads(settings) {
-            self.summary.get_or_insert_default().record(events, settings.has_filter());
+            self.summary.get_or_insert_default().record(events, settings.has_filter())?;
         }
+        self.on_progress();
+        Ok(())
     }
 
     pub fn on_progress(&mut self) {
@@ -185,7 +184,10 @@ impl Continuity {
             return Ok(None);
         }
         self.doubt = (revision > position && !settings.skip_deletes).then_some(Doubt::CompactionMayFollow);
-        unless_refused(self.check_keys(history, settings, creation).await)
+        match unless_refused(self.check_keys(history, settings, creation).await) {
+            Err(error) if RefusalCode::FutureRevision.is_in(&error) => Ok(Some(Lost::OtherCluster)),
+            lost => lost,
+        }
     }
 
     /// A summary that knows all keys needs no such check, because it answers for the watched keys themselves.
@@ -270,12 +272,19 @@ impl Continuity {
     ) -> Result<Deletes> {
         let found = match self.doubt {
             Some(Doubt::HistoryIsGone) => Deletes::Unknown,
-            _ => match unless_refused(self.read_deletes(history, settings).await)? {
-                // A quiet watch can keep its position for minutes, and a routine compaction must not end it. Only one
-                // with a state can find out for certain.
-                Deletes::Unknown if !settings.state => Deletes::Kept,
-                found => found,
-            },
+            _ => {
+                let found = match unless_refused(self.read_deletes(history, settings).await) {
+                    // An open watch outlives its login, so this may never pass.
+                    Err(error) if error.status() == Status::Api && !is_transient(&error) => Deletes::Unknown,
+                    found => found?,
+                };
+                match found {
+                    // A quiet watch can keep its position for minutes, and a routine compaction must not end it. Only
+                    // one with a state can find out for certain.
+                    Deletes::Unknown if !settings.state => Deletes::Kept,
+                    found => found,
+                }
+            }
         };
         Ok(match found {
             Deletes::Unknown if self.has_same_keys_at(history, quiet_through).await => Deletes::Kept,
@@ -317,11 +326,21 @@ fn rereads(settings: &WatchSettings) -> bool {
     settings.reports == Reports::Changes && settings.front == Front::Kv
 }
 
-/// A server that refuses these reads can still serve the watch. An outage or a lack of memory only puts the check off.
+/// A server that lacks or forbids these reads can still serve the watch. Any other error only puts the check off.
 fn unless_refused<T: Default>(found: Result<T>) -> Result<T> {
     match found {
-        Err(error) if !matches!(error.status(), Status::Cluster | Status::NoMemory) => Ok(T::default()),
+        Err(error) if is_lacking_or_forbidden(&error) => Ok(T::default()),
         found => found,
+    }
+}
+
+fn is_lacking_or_forbidden(error: &Error) -> bool {
+    match (error.status(), Code(error.grpc_code())) {
+        (Status::ApiNotServed | Status::Unsupported, _) => true,
+        (Status::Api, Code::PERMISSION_DENIED | Code::UNIMPLEMENTED) => true,
+        // kine has this code for what it lacks, in words that etcd does not use.
+        (Status::Api, Code::UNKNOWN) if error.server().is_some_and(|server| server.code == 0) => true,
+        _ => RefusalCode::PermissionDenied.is_in(error),
     }
 }
 
@@ -370,140 +389,23 @@ impl Lost {
     }
 }
 
-/// What a watcher with a state remembers of its keys, to notice after a reconnect that history has gone back.
-///
-/// A cluster that is restored or rebuilt can have the same id, and a higher revision than before. Its keys at the
-/// watcher's position then differ in one of four ways: the newest put is missing, a key is newer than that, a later
-/// delete is missing, or their number differs.
-#[derive(Default)]
-struct Summary {
-    /// None if the watcher does not see all changes, or has not seen the beginning.
-    count: Option<i64>,
-    newest_put: Option<KnownPut>,
-    /// The last keys that were deleted since that put.
-    deleted: VecDeque<Vec<u8>>,
-}
-
-struct KnownPut {
-    key: Vec<u8>,
-    value_start: Vec<u8>,
-    mod_revision: i64,
-    /// A revision at which the key had this value.
-    seen_at: i64,
-    is_deleted: bool,
-}
-
-#[derive(PartialEq, Eq)]
-enum Comparison {
-    Same,
-    Different,
-    /// The revision has been compacted.
-    Impossible,
-    /// The summary knows too little.
-    Undecided,
-}
-
-impl Summary {
-    /// For a watcher that resumes at `revision` without a state.
-    async fn read(history: &History, revision: i64) -> Result<Option<Summary>> {
-        let sort = Some(Sort { field: SortField::ModRevision, descending: true });
-        let found = history.get_range(Query { revision, sort, limit: 1, ..Query::default() }).await?;
-        Ok(found.and_then(|found| {
-            let newest_put = match found.root.entries.first() {
-                Some(entry) => Some(KnownPut::of(entry, &found.buffer, revision)?),
-                None => None,
-            };
-            Some(Summary { count: Some(found.root.count), newest_put, deleted: VecDeque::new() })
-        }))
-    }
-
-    /// Resets the summary if there is no memory to copy a key.
-    fn record(&mut self, events: &Events, is_filtered: bool) {
-        if events.is_state {
-            *self = Summary { count: (!is_filtered).then_some(events.len() as i64), ..Summary::default() };
-        }
-        if self.try_record(events).is_none() {
-            *self = Summary::default();
-        }
-    }
-
-    fn try_record(&mut self, events: &Events) -> Option<()> {
-        let puts = events.iter().filter(|event| !event.is_delete);
-        if let Some(put) = puts.max_by_key(|put| put.entry.mod_revision) {
-            let seen_at = if events.is_state { events.revision } else { put.entry.mod_revision };
-            self.newest_put = Some(KnownPut::of(put.entry, put.buffer, seen_at)?);
-            self.deleted.clear();
-        }
-        let Some(count) = self.count.as_mut().filter(|_| !events.is_state) else { return Some(()) };
-        for event in events.iter() {
-            let is_new = !event.is_delete && event.entry.create_revision == event.entry.mod_revision;
-            *count += i64::from(is_new) - i64::from(event.is_delete);
-            if let Some(put) = self.newest_put.as_mut().filter(|put| event.entry.mod_revision > put.mod_revision) {
-                put.is_deleted |= put.key == event.key();
-            }
-        }
-        let newest = self.newest_put.as_ref().map_or(0, |put| put.mod_revision);
-        for delete in events.iter().rev().filter(|event| event.entry.mod_revision > newest).take(MAX_DELETES) {
-            self.deleted.truncate(MAX_DELETES - 1);
-            self.deleted.push_front(memory::copy_bytes(delete.key(), "a key").ok()?);
-        }
-        Some(())
-    }
-
-    /// Compares it with the cluster's keys at `revision`.
-    async fn compare(&self, history: &History, revision: i64) -> Result<Comparison> {
-        let newest = self.newest_put.as_ref().map_or(0, |put| put.mod_revision);
-        if let Some(count) = self.count {
-            let found = history.get_range(newer_than(newest, revision)).await?;
-            let Some(found) = found else { return Ok(Comparison::Impossible) };
-            if found.root.count != count || found.root.entries.iter().any(|entry| entry.mod_revision > newest) {
-                return Ok(Comparison::Different);
-            }
-        }
-        if let Some(put) = &self.newest_put {
-            // The later revision is less likely to be compacted.
-            let seen_at = if self.count.is_some() && !put.is_deleted { revision } else { put.seen_at };
-            if put.is_missing(history, seen_at).await? {
-                return Ok(Comparison::Different);
-            }
-        }
-        for key in &self.deleted {
-            let found = history.get_key(key, Query { revision, count_only: true, ..Query::default() }).await?;
-            if found.is_some_and(|found| found.root.count > 0) {
-                return Ok(Comparison::Different);
-            }
-        }
-        Ok(if self.count.is_some() { Comparison::Same } else { Comparison::Undecided })
-    }
-}
-
-impl KnownPut {
-    fn of(put: &Entry, buffer: &[u8], seen_at: i64) -> Option<KnownPut> {
-        let (key, value) = (memory::copy_bytes(put.key.of(buffer), "a key").ok()?, put.value.of(buffer));
-        let value_start = value.get(..COMPARED_VALUE_LEN).unwrap_or(value).to_vec();
-        Some(KnownPut { key, value_start, mod_revision: put.mod_revision, seen_at, is_deleted: false })
-    }
-
-    /// Returns false if the history is too short to tell.
-    async fn is_missing(&self, history: &History, revision: i64) -> Result<bool> {
-        let found = history.get_key(&self.key, Query { revision, ..Query::default() }).await?;
-        Ok(found.filter(|found| found.root.revision >= revision).is_some_and(|found| {
-            !found.root.entries.iter().any(|entry| {
-                entry.mod_revision == self.mod_revision && entry.value.of(&found.buffer).starts_with(&self.value_start)
-            })
-        }))
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::net::grpc::status::Refusal;
+    use crate::v3::refusal::numbered_at;
 
     #[test]
     fn a_check_that_can_still_be_made_does_not_count_as_passed() {
-        let is_lost = |status| unless_refused::<bool>(Err(Error::new(status, "why"))).map_err(|error| error.status());
-        assert_eq!(is_lost(Status::Api), Ok(false));
-        assert_eq!(is_lost(Status::Cluster), Err(Status::Cluster));
-        assert_eq!(is_lost(Status::NoMemory), Err(Status::NoMemory));
+        let passes = |error| unless_refused::<bool>(Err(error)).is_ok();
+        let refusal = |code, text| numbered_at(Refusal::new(code, text), "http://etcd", Status::Api);
+        assert!(passes(refusal(Code::PERMISSION_DENIED, "etcdserver: permission denied")));
+        assert!(passes(refusal(Code::UNKNOWN, "minModRevision is not supported")));
+        assert!(!passes(refusal(Code::UNAUTHENTICATED, "etcdserver: invalid auth token")));
+        assert!(!passes(refusal(Code::UNKNOWN, "auth: invalid auth token")));
+        assert!(!passes(refusal(Code::UNKNOWN, "etcdserver: too many requests")));
+        for status in [Status::Cluster, Status::NoMemory, Status::TooLarge, Status::InvalidResponse] {
+            assert!(!passes(Error::new(status, "why")), "{status:?}");
+        }
     }
 }

@@ -276,7 +276,7 @@ impl KvWatch {
             self.continuity = Continuity::new();
             match Box::pin(self.history.read_state()).await {
                 Ok((state, id)) if !Box::pin(self.continuity.check_state(&self.history, &state, id)).await => {}
-                Ok((state, _)) => return Ok(Some(self.on_events(state))),
+                Ok((state, _)) => return self.on_events(state).map(Some),
                 // The revision of the first page was gone before the last page, by a compaction or with its cluster.
                 Err(error) if RefusalCode::Compacted.is_in(&error) => {}
                 Err(error) if RefusalCode::FutureRevision.is_in(&error) => {}
@@ -388,12 +388,13 @@ impl KvWatch {
     fn on_update(&mut self, update: SubscriptionUpdate) -> Result<Option<Update>> {
         match update {
             SubscriptionUpdate::Batch { mut events, cluster_id } => {
-                self.pauses.reset();
                 if self.settings.front == Front::Keys {
                     self.details.cluster_id = cluster_id;
                     self.merge_ready_batches(&mut events)?;
                 }
-                Ok(Some(self.on_events(events)))
+                let update = self.on_events(events)?;
+                self.pauses.reset();
+                Ok(Some(update))
             }
             SubscriptionUpdate::Progress(revision) if revision > self.position() => {
                 self.settings.after_revision = revision;
@@ -425,13 +426,13 @@ impl KvWatch {
         Ok(())
     }
 
-    fn on_events(&mut self, events: Events) -> Update {
+    fn on_events(&mut self, events: Events) -> Result<Update> {
+        self.continuity.on_events(&events, &self.history, &self.settings)?;
         self.settings.after_revision = events.revision;
         (self.oversized, self.is_stuck) = (0, false);
         // A state with large values can still be followed by a delete of all its keys.
         self.wants_fragments = !events.is_state && events.weight() / events.len().max(1) >= LARGE_EVENT;
-        self.continuity.on_events(&events, &self.history, &self.settings);
-        Update::Events(events)
+        Ok(Update::Events(events))
     }
 
     fn on_end(&mut self, ending: SubscriptionEnd) -> Result<Option<Update>> {

@@ -48,19 +48,21 @@ pub(super) struct Check {
 }
 
 impl LastEvent {
-    pub fn record(&self, events: &Events, namespace: &[u8]) {
-        let Some(event) = events.iter().next_back().filter(|_| !events.is_state) else { return };
+    pub fn record(&self, events: &Events, namespace: &[u8]) -> Result<()> {
+        let Some(event) = events.iter().next_back().filter(|_| !events.is_state) else { return Ok(()) };
         let mut change = self.change.lock();
-        // Without memory, a restore goes unnoticed until the next event.
-        if event.entry.mod_revision > change.revision && change.set(namespace, &event).is_err() {
-            *change = Change::default();
+        if event.entry.mod_revision > change.revision {
+            change.set(namespace, &event)?;
         }
+        Ok(())
     }
 }
 
 impl Change {
-    /// Reuses its buffers, because it runs for each batch.
+    /// Reuses its buffers, because it runs for each batch. Changes nothing if there is no memory for the key.
     fn set(&mut self, namespace: &[u8], event: &Event<'_>) -> Result<()> {
+        let growth = namespace.len().saturating_add(event.key().len()).saturating_sub(self.key.len());
+        memory::reserve(&mut self.key, growth, "a key")?;
         self.revision = event.entry.mod_revision;
         self.kind = match event.is_delete {
             true => Kind::Delete,
@@ -68,7 +70,6 @@ impl Change {
             false => Kind::Put,
         };
         self.key.clear();
-        memory::reserve(&mut self.key, namespace.len().saturating_add(event.key().len()), "a key")?;
         self.key.extend_from_slice(namespace);
         self.key.extend_from_slice(event.key());
         self.value.clear();

@@ -32,7 +32,7 @@
 //! | `checks.rs` | whether the stream still works |
 //! | `progress.rs`, `position.rs`, `commits.rs` | advance the watches whose keys do not change, and give mirrors their age |
 //! | `inquiry.rs` | asks for progress at once when a mirror waits for it |
-//! | `continuity.rs`, `last_event.rs`, `restore_check.rs` | whether history has gone back after a reconnect |
+//! | `continuity.rs`, `summary.rs`, `last_event.rs`, `restore_check.rs` | whether history has gone back after a reconnect |
 //! | `reads.rs`, `side_read.rs` | the reads of the watchers, and those of the stream itself |
 
 mod checks;
@@ -56,3 +56,4 @@ mod stream;
 mod stream_loop;
 pub mod subscription;
 pub mod subscriptions;
+mod summary;

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use tokio::sync::SemaphorePermit;
 
+use super::requests::response_limit;
 use crate::cluster::unavailable::timeout_as_outage;
 use crate::common::error::{Error, Result};
 use crate::common::memory;
@@ -190,7 +191,9 @@ impl History {
         Box::pin(async move { self.send(request?).await })
     }
 
-    fn send(&self, request: KvRequest) -> BoxFuture<'_, Result<Box<KvResponse>>> {
+    fn send(&self, mut request: KvRequest) -> BoxFuture<'_, Result<Box<KvResponse>>> {
+        // A check reads a value again that the stream has brought.
+        request.max_response = Some(response_limit(self.api.config()));
         Box::pin(async move {
             let _permit = permit(&self.api).await;
             let api = with_timeout(&self.api);

@@ -36,6 +36,7 @@ mod raw;
 mod reachability;
 mod refused_settings;
 mod refusing_allocator;
+mod restored_large_keys;
 mod settings;
 mod sigpipe;
 mod snapshot_memory;
