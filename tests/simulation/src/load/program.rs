@@ -71,12 +71,14 @@ pub struct Program {
     pub(super) client: Client,
     random: RefCell<fastrand::Rng>,
     names: Cell<u64>,
+    /// When the function of an update last ran, which its commit follows.
+    pub(super) last_run_at: Cell<Duration>,
 }
 
 impl Program {
     pub fn new(shared: Rc<Shared>, load: Load, client: Client) -> Program {
         let random = RefCell::new(fastrand::Rng::with_seed(shared.schedule.seed << 8 ^ load.seed).fork());
-        Program { shared, load, client, random, names: Cell::new(0) }
+        Program { shared, load, client, random, names: Cell::new(0), last_run_at: Cell::default() }
     }
 
     pub(super) fn etcd(&self) -> &Etcd {
@@ -263,7 +265,7 @@ impl Program {
             if let Err(failure) = &result
                 && failure.outcome() == Outcome::MaybeApplied
             {
-                receipts::check_doubt(&self.shared, client, began, limit.time(), failure);
+                receipts::check_doubt(&self.shared, client, began, self.last_run_at.get(), limit.time(), failure);
             }
         }
         result

@@ -10,6 +10,7 @@ use etcd_test_load::counter_calls::{self, Form};
 
 use super::crowd;
 use super::program::{Limit, Program};
+use crate::machine;
 use crate::properties::{Check, calls};
 use crate::schedule::Limits;
 
@@ -46,6 +47,7 @@ fn call_single(program: &Program, form: Form, limit: Limit, mut is_slow: bool) {
         if mem::take(&mut is_slow) {
             crowd::straggle(program);
         }
+        program.last_run_at.set(machine::now());
         program.new_name()
     };
     let call = |context: Option<&_>| form.call(program.client.kv(), context, calls::COUNTER, &mut runs, new_name);
@@ -66,6 +68,7 @@ fn raise_pair(program: &Program, limit: Limit) {
             is_torn |= left != right;
             let value = format!("{} {}", left + 1, program.new_name());
             values.push(value.clone());
+            program.last_run_at.set(machine::now());
             stm.put(PAIR[0], value)?;
             stm.put(PAIR[1], (right + 1).to_string())
         })

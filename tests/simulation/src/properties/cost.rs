@@ -59,7 +59,9 @@ pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, tr
     let crowded =
         schedule.setup.rules.max_streams.map_or(0, |max| members * copies.div_ceil(max.into()).min(per_member));
     // A call that waits through an outage keeps its connection open, although that has aged and takes no other call.
-    let held = schedule.setup.rules.max_age_ms.map_or(0, |ms| at_once.min(members * trouble * 1000 / ms));
+    // With a limit on streams, `crowded` has counted those.
+    let max_age_ms = schedule.setup.rules.max_age_ms.filter(|_| schedule.setup.rules.max_streams.is_none());
+    let held = max_age_ms.map_or(0, |ms| at_once.min(members * trouble * 1000 / ms));
     // Calls, watches and renewals each replace a connection that has aged.
     let aged = schedule.setup.rules.max_age_ms.map_or(0, |ms| 3 * clients * seconds * 1000 / ms);
     // A balanced client checks up to two better members, each on a connection of its own, in a hurry four times a second.
