@@ -35,6 +35,7 @@ impl Scene {
         let options = WatchOptions::new().prefix(true).state(true);
         let mut watcher = watching.kv().watch_with("watched/", &options).expect("a watcher");
         assert!(next(&mut watcher).expect("the state").is_state);
+        watcher.ready().timeout(PATIENCE).wait().expect("a watch");
         let backup = server.back_up();
         Scene { watcher, watching, writing, relay, backup, server }
     }
@@ -43,63 +44,63 @@ impl Scene {
         self.writing.kv().put(key, value).wait().expect("a put");
     }
 
-    /// Returns when the client has the event, which the watcher has yet to take.
-    fn put_for_watcher(&mut self, key: &str, value: &str) {
-        self.put("watched/first", "same");
-        next(&mut self.watcher).expect("an event, which shows that the watch is created");
-        let mut witness = self.watching.kv().watch("witness").expect("a watcher");
-        witness.ready().timeout(PATIENCE).wait().expect("a watch");
+    fn put_and_watch(&mut self, key: &str, value: &str) {
         self.put(key, value);
-        self.put("witness", "same");
-        next(&mut witness).expect("the later event");
+        next(&mut self.watcher).expect("the event");
     }
 
-    /// The new history differs in this value alone, and has one more event.
-    fn restore_with(&self, key: &str, value: &str) {
+    /// The new history has these puts, and one more that a watcher gets if it goes on.
+    fn restore_with(&self, puts: &[(&str, &str)]) {
         self.relay.block();
         self.server.restore(&self.backup);
-        wait_for("etcd answers the writer", || self.writing.kv().get("witness").wait().ok());
-        self.put("watched/first", "same");
-        self.put(key, value);
-        self.put("witness", "same");
+        wait_for("etcd answers the writer", || self.writing.kv().get("any").wait().ok());
+        for (key, value) in puts {
+            self.put(key, value);
+        }
         self.put("watched/later", "new");
-        self.relay.route_to(self.server.endpoint());
     }
 
-    fn assert_state_has(&mut self, key: &str, value: &str) {
-        let state = next(&mut self.watcher).expect("the state");
-        assert!(state.is_state, "the watcher has gone on in another history");
-        assert!(
-            state.events.iter().any(|event| event.kv.key() == key.as_bytes() && event.kv.value() == value.as_bytes())
-        );
+    fn reconnect(&mut self) -> Result<Batch> {
+        self.relay.route_to(self.server.endpoint());
+        next(&mut self.watcher)
     }
 }
 
 fn next(watcher: &mut Watcher) -> Result<Batch> {
-    wait_for("the end of the outage", || match watcher.next().timeout(PATIENCE).wait() {
-        Err(failure) if failure.kind() == ErrorKind::Cluster => None,
+    next_after(ErrorKind::Cluster, watcher)
+}
+
+/// The watcher tries again by itself, so it may have met the same failure once more before its cause was gone.
+fn next_after(former: ErrorKind, watcher: &mut Watcher) -> Result<Batch> {
+    wait_for("the end of the failures", || match watcher.next().timeout(PATIENCE).wait() {
+        Err(failure) if [ErrorKind::Cluster, former].contains(&failure.kind()) => None,
         result => Some(result),
     })
 }
 
-fn next_without_memory(watcher: &mut Watcher) -> Result<Batch> {
-    let (result, was_refused) = refusing(0..usize::MAX, || next(watcher));
+fn without_memory<T>(body: impl FnOnce() -> T) -> T {
+    let (result, was_refused) = refusing(0..usize::MAX, body);
     assert!(was_refused);
     result
+}
+
+fn assert_is_state_with(batch: Result<Batch>, key: &str, value: &str) {
+    let state = batch.expect("the state");
+    assert!(state.is_state, "the watcher has gone on in another history");
+    assert!(state.events.iter().any(|event| event.kv.key() == key.as_bytes() && event.kv.value() == value.as_bytes()));
 }
 
 #[test]
 fn without_memory_for_the_compared_value() {
     in_a_process_of_its_own("restored_large_keys::without_memory_for_the_compared_value", || {
         let mut scene = Scene::start(AMPLE);
-        scene.put_for_watcher("watched/k", &"lost".repeat(LARGE / 4));
-        next(&mut scene.watcher).expect("the event");
-        let value = "n".repeat(LARGE);
-        scene.restore_with("watched/k", &value);
+        scene.put_and_watch("watched/k", &"a".repeat(LARGE));
+        let value = "b".repeat(LARGE);
+        scene.restore_with(&[("watched/k", &value)]);
 
-        let failure = next_without_memory(&mut scene.watcher).expect_err("the check is put off");
+        let failure = without_memory(|| scene.reconnect()).expect_err("the check is put off");
         assert_eq!(failure.kind(), ErrorKind::NoMemory, "{failure:?}");
-        scene.assert_state_has("watched/k", &value);
+        assert_is_state_with(next_after(ErrorKind::NoMemory, &mut scene.watcher), "watched/k", &value);
     });
 }
 
@@ -107,41 +108,48 @@ fn without_memory_for_the_compared_value() {
 fn without_memory_to_remember_the_key() {
     in_a_process_of_its_own("restored_large_keys::without_memory_to_remember_the_key", || {
         let mut scene = Scene::start(AMPLE);
+        let mut witness = scene.watching.kv().watch("witness").expect("a watcher");
+        witness.ready().timeout(PATIENCE).wait().expect("a watch");
         let key = format!("watched/{}", "k".repeat(LARGE));
-        scene.put_for_watcher(&key, "lost");
-        let batch = next_without_memory(&mut scene.watcher).or_else(|failure| {
-            assert_eq!(failure.kind(), ErrorKind::NoMemory, "{failure:?}");
+        // The watcher looks at no further event until this one has been taken.
+        let filler = "f".repeat(LARGE);
+        scene.put("watched/filler", &filler);
+        scene.put(&key, "lost");
+        scene.put("witness", "same");
+        next(&mut witness).expect("the event that follows the key's on the stream");
+
+        let result = without_memory(|| {
+            next(&mut scene.watcher).expect("the filler");
             next(&mut scene.watcher)
         });
-        assert!(batch.expect("the event").events[0].kv.key() == key.as_bytes());
+        let batch = result.or_else(|_| next_after(ErrorKind::NoMemory, &mut scene.watcher)).expect("the event");
+        assert!(batch.events[0].kv.key() == key.as_bytes());
 
-        scene.restore_with(&key, "new");
-        scene.assert_state_has(&key, "new");
+        scene.restore_with(&[("watched/filler", &filler), (&key, "new"), ("witness", "same")]);
+        assert_is_state_with(scene.reconnect(), &key, "new");
     });
 }
 
 #[test]
 fn with_a_compared_value_above_the_limit_for_responses() {
     let mut scene = Scene::start(LARGE / 2);
-    scene.put_for_watcher("watched/k", &"lost".repeat(LARGE / 4));
-    next(&mut scene.watcher).expect("the event");
-    scene.restore_with("watched/k", &"n".repeat(LARGE));
+    scene.put_and_watch("watched/k", &"a".repeat(LARGE));
+    scene.restore_with(&[("watched/k", &"b".repeat(LARGE))]);
 
-    let failure = next(&mut scene.watcher).expect_err("the state has that value too");
+    let failure = scene.reconnect().expect_err("the state has that value too");
     assert_eq!(failure.kind(), ErrorKind::TooLarge, "{failure:?}");
     scene.put("watched/k", "small");
-    scene.assert_state_has("watched/k", "small");
+    assert_is_state_with(next_after(ErrorKind::TooLarge, &mut scene.watcher), "watched/k", "small");
 }
 
 #[test]
 fn a_value_above_the_limit_for_responses_does_not_stop_a_watcher_that_reconnects() {
     let mut scene = Scene::start(LARGE / 2);
-    let value = "same".repeat(LARGE / 4);
-    scene.put_for_watcher("watched/k", &value);
-    next(&mut scene.watcher).expect("the event");
-    scene.restore_with("watched/k", &value);
+    let value = "a".repeat(LARGE);
+    scene.put_and_watch("watched/k", &value);
+    scene.restore_with(&[("watched/k", &value)]);
 
-    let batch = next(&mut scene.watcher).expect("the next event");
+    let batch = scene.reconnect().expect("the next event");
     assert!(!batch.is_state);
     assert_eq!(batch.events[0].kv.key(), b"watched/later");
 }
