@@ -39,7 +39,7 @@ use crate::net::grpc::status::{Code, Refusal};
 use crate::net::message::Failure;
 use crate::net::progress::Progress;
 use crate::rt::clock;
-use crate::types::maintenance::ServerVersion;
+use crate::types::maintenance::{Release, ServerVersion};
 use crate::types::value::Value;
 
 pub struct Version;
@@ -54,6 +54,24 @@ impl Procedure for Version {
             let status: StatusResponse = attempt.send_auxiliary(method::STATUS, &StatusRequest {}).await?;
             // The storage version follows the cluster version.
             Ok(Value::Version(ServerVersion { server: status.version, cluster: status.storage_version }))
+        })
+    }
+}
+
+/// Whether a compaction may erase the deletes of its own revision: etcd's issues 18089 and 19179.
+pub struct MayEraseDeletes;
+
+impl Procedure for MayEraseDeletes {
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
+        Box::pin(async move {
+            let may_erase = match attempt.send_auxiliary::<StatusResponse>(method::STATUS, &StatusRequest {}).await {
+                Ok(status) => matches!(Release::parse(&status.version), Some(Release([3, ..=4, ..36] | [3, 5, ..18]))),
+                // Those releases tell any user which they are.
+                Err(AttemptError::Refused(refusal)) if RefusalCode::PermissionDenied.is_from_etcd(&refusal) => false,
+                Err(attempt_error) if attempt_error.is_method_barred() => true,
+                Err(attempt_error) => return Err(attempt_error),
+            };
+            Ok(Value::Flag(may_erase))
         })
     }
 }

@@ -236,7 +236,12 @@ impl RefusalCode {
 
     /// Like `is`, but only in etcd's own words, and not for a proxy's refusal with the same gRPC code.
     pub fn is_from_etcd(self, refusal: &Refusal) -> bool {
-        find(&refusal.message).is_some_and(|known| known.refusal_code == Some(self))
+        self.is_named_in(&refusal.message)
+    }
+
+    /// Whether a server's message has etcd's words for this refusal.
+    pub fn is_named_in(self, message: &str) -> bool {
+        find(message).is_some_and(|known| known.refusal_code == Some(self))
     }
 
     /// The text decides, because the gRPC code of a refusal differs between versions and behind a proxy.

@@ -136,8 +136,9 @@ pub unsafe extern "C" fn etcd_config_set_credentials(
 /// over v2, which refuses such a client while its authentication is enabled.
 ///
 /// The client cannot renew it. etcd refuses it when it has expired (ETCD_API_INVALID_AUTH_TOKEN), and after any change
-/// of users or roles (ETCD_API_AUTH_OLD_REVISION); the keys API reports ETCD_API_UNAUTHORIZED. Calls and new or
-/// reconnecting watchers then fail, and sessions can be lost, until etcd_client_set_token gives the client a new one.
+/// of users or roles (ETCD_API_AUTH_OLD_REVISION); the keys API reports ETCD_API_UNAUTHORIZED. Calls then fail,
+/// as do watchers and mirrors that are new, reconnect, or are still at the revision where they resumed, and sessions can
+/// be lost, until etcd_client_set_token gives the client a new one.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the token has a character other than visible ASCII.
 /// etcd_client_new then fails and reports the reason, unless a later call replaces the setting.

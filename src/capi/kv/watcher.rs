@@ -115,19 +115,20 @@ pub unsafe extern "C" fn etcd_kv_watcher_ready_async(
 ///
 /// Two losses can go unnoticed without etcd_kv_watcher_options_set_state. Before 3.4.36 and 3.5.18, etcd erases the
 /// deletes of the revision at which it compacts: a watch that resumes exactly there has lost its history, but continues
-/// if that revision also put a watched key. And a new cluster looks like the old one if it has the same id and has
-/// passed the watcher's revision. With etcd_kv_watcher_options_set_state, the first is still possible in the revision
-/// that follows that of etcd_kv_watcher_options_set_after_revision.
+/// if that revision also put a watched key, and in the rarer cases of docs/guide/etcd-releases.md. And a new cluster
+/// looks like the old one if it has the same id and has passed the watcher's revision. With
+/// etcd_kv_watcher_options_set_state, the first is still possible in the revision that follows that of
+/// etcd_kv_watcher_options_set_after_revision.
 ///
 /// ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION, ETCD_ERR_CLOSED, ETCD_ERR_FORKED and ETCD_ERR_PANIC are final: every
 /// later call returns the same error, unless its context has ended. After any other error, the next call continues at the
 /// same position, after a pause of up to 3 seconds. etcd_error_is_transient tells whether waiting can cure the error.
 /// A connection that is cut causes no error if the watcher can connect again.
 ///
-/// ETCD_ERR_API: etcd refused the watch or the login, or the history is lost and the watcher has no
-/// etcd_kv_watcher_options_set_state. After ETCD_API_COMPACTED, etcd_error_api_index is the last revision that is lost,
-/// after which a new watch can start. ETCD_API_FUTURE_REVISION means that the cluster has not reached the watcher's
-/// revision, or is another cluster.
+/// ETCD_ERR_API: etcd refused the watch, the login or a read that checks the history, or the history is lost and the
+/// watcher has no etcd_kv_watcher_options_set_state. After ETCD_API_COMPACTED, etcd_error_api_index is the last revision
+/// that is lost, after which a new watch can start. ETCD_API_FUTURE_REVISION means that the cluster has not reached the
+/// watcher's revision, or is another cluster.
 /// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. No event is lost.
 /// ETCD_ERR_CLOSED: the watcher was stopped or the client closed, or the watcher was freed during the wait.
 /// ETCD_ERR_BUSY: another call waits for events, or etcd_kv_watcher_start has registered a callback.

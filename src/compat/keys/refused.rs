@@ -145,6 +145,12 @@ pub fn watch_error(refusal: &Refusal, error: &Error, tree_key: &TreeKey) -> Erro
         .with_list(error.list().to_vec())
 }
 
+/// The same for a read that checks a watcher's history, whose error has a code of the v3 API.
+pub fn history_read_error(error: Error, tree_key: &TreeKey) -> Error {
+    let Some(server) = error.server().filter(|server| server.code != api_code::UNAUTHORIZED) else { return error };
+    watch_error(&Refusal::new(Code(error.grpc_code()), &server.message), &error, tree_key)
+}
+
 /// etcd's default for `--max-txn-ops`.
 const USUAL_MAX_OPERATIONS: usize = 128;
 

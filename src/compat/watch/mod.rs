@@ -225,7 +225,7 @@ impl CompatWatch {
         let Some(refused) = self.watch.details.refused.take() else {
             // The user may have more rights after an outage, and the narrow range lacks some events.
             self.is_restricted = false;
-            return Err(error);
+            return Err(refused::history_read_error(error, &self.tree_key));
         };
         self.is_restricted = !self.is_restricted && is_auth_failure(&refused.0);
         if !self.is_restricted {

@@ -13,7 +13,6 @@ use super::last_event::LastEvent;
 use super::reads::{Deletes, History};
 use super::restore_check;
 use super::summary::{Comparison, Summary};
-use crate::cluster::retry::is_transient;
 use crate::common::error::{Error, Result, ServerError};
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
@@ -184,7 +183,7 @@ impl Continuity {
             return Ok(None);
         }
         self.doubt = (revision > position && !settings.skip_deletes).then_some(Doubt::CompactionMayFollow);
-        match unless_refused(self.check_keys(history, settings, creation).await) {
+        match unless_unserved(self.check_keys(history, settings, creation).await) {
             Err(error) if RefusalCode::FutureRevision.is_in(&error) => Ok(Some(Lost::OtherCluster)),
             lost => lost,
         }
@@ -194,7 +193,11 @@ impl Continuity {
     async fn has_lost_last_event(&self, history: &History, creation: &Creation) -> Result<bool> {
         match &self.accepted {
             Some(former) if !self.is_same_stream(creation) && self.key_count().is_none() => {
-                unless_refused(restore_check::is_lost(&history.api, &former.last_event, &creation.last_event).await)
+                match restore_check::is_lost(&history.api, &former.last_event, &creation.last_event).await {
+                    // The key may be another watcher's, whose right has been revoked.
+                    Err(error) if is_denied_by_etcd(&error) => Ok(false),
+                    is_lost => unless_unserved(is_lost),
+                }
             }
             _ => Ok(false),
         }
@@ -272,19 +275,14 @@ impl Continuity {
     ) -> Result<Deletes> {
         let found = match self.doubt {
             Some(Doubt::HistoryIsGone) => Deletes::Unknown,
-            _ => {
-                let found = match unless_refused(self.read_deletes(history, settings).await) {
-                    // An open watch outlives its login, so this may never pass.
-                    Err(error) if error.status() == Status::Api && !is_transient(&error) => Deletes::Unknown,
-                    found => found?,
-                };
-                match found {
-                    // A quiet watch can keep its position for minutes, and a routine compaction must not end it. Only
-                    // one with a state can find out for certain.
-                    Deletes::Unknown if !settings.state => Deletes::Kept,
-                    found => found,
-                }
-            }
+            _ => match unless_unserved(self.read_deletes(history, settings).await) {
+                // A quiet watch can keep its position for minutes, and a routine compaction must not end it. Only one
+                // with a state can find out for certain.
+                Ok(Deletes::Unknown) if !settings.state => Deletes::Kept,
+                // The cluster has been restored, so the watch must begin again.
+                Err(error) if RefusalCode::FutureRevision.is_in(&error) => Deletes::Unknown,
+                found => found?,
+            },
         };
         Ok(match found {
             Deletes::Unknown if self.has_same_keys_at(history, quiet_through).await => Deletes::Kept,
@@ -326,22 +324,27 @@ fn rereads(settings: &WatchSettings) -> bool {
     settings.reports == Reports::Changes && settings.front == Front::Kv
 }
 
-/// A server that lacks or forbids these reads can still serve the watch. Any other error only puts the check off.
-fn unless_refused<T: Default>(found: Result<T>) -> Result<T> {
+/// A server or proxy that never serves these reads can still serve the watch. Any other error only puts the check off.
+fn unless_unserved<T: Default>(found: Result<T>) -> Result<T> {
     match found {
-        Err(error) if is_lacking_or_forbidden(&error) => Ok(T::default()),
+        Err(error) if is_unserved(&error) => Ok(T::default()),
         found => found,
     }
 }
 
-fn is_lacking_or_forbidden(error: &Error) -> bool {
+fn is_unserved(error: &Error) -> bool {
     match (error.status(), Code(error.grpc_code())) {
-        (Status::ApiNotServed | Status::Unsupported, _) => true,
-        (Status::Api, Code::PERMISSION_DENIED | Code::UNIMPLEMENTED) => true,
+        (Status::ApiNotServed | Status::Unsupported, _) | (Status::Api, Code::UNIMPLEMENTED) => true,
+        // etcd's own denial means that the user may not read the watched keys, as after a right has been revoked.
+        (Status::Api, Code::PERMISSION_DENIED) => !is_denied_by_etcd(error),
         // kine has this code for what it lacks, in words that etcd does not use.
-        (Status::Api, Code::UNKNOWN) if error.server().is_some_and(|server| server.code == 0) => true,
-        _ => RefusalCode::PermissionDenied.is_in(error),
+        (Status::Api, Code::UNKNOWN) => error.server().is_some_and(|server| server.code == 0),
+        _ => false,
     }
+}
+
+fn is_denied_by_etcd(error: &Error) -> bool {
+    error.server().is_some_and(|server| RefusalCode::PermissionDenied.is_named_in(&server.message))
 }
 
 /// How a watch has lost the history after its position.
@@ -397,10 +400,11 @@ mod tests {
 
     #[test]
     fn a_check_that_can_still_be_made_does_not_count_as_passed() {
-        let passes = |error| unless_refused::<bool>(Err(error)).is_ok();
+        let passes = |error| unless_unserved::<bool>(Err(error)).is_ok();
         let refusal = |code, text| numbered_at(Refusal::new(code, text), "http://etcd", Status::Api);
-        assert!(passes(refusal(Code::PERMISSION_DENIED, "etcdserver: permission denied")));
+        assert!(passes(refusal(Code::PERMISSION_DENIED, "RBAC: access denied")));
         assert!(passes(refusal(Code::UNKNOWN, "minModRevision is not supported")));
+        assert!(!passes(refusal(Code::PERMISSION_DENIED, "etcdserver: permission denied")));
         assert!(!passes(refusal(Code::UNAUTHENTICATED, "etcdserver: invalid auth token")));
         assert!(!passes(refusal(Code::UNKNOWN, "auth: invalid auth token")));
         assert!(!passes(refusal(Code::UNKNOWN, "etcdserver: too many requests")));

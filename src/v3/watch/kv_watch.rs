@@ -17,6 +17,7 @@ use super::reads::{Deletes, History};
 use super::stream_loop::STABLE_AFTER;
 use super::subscription::{Subscription, SubscriptionEnd, SubscriptionUpdate};
 use crate::cluster::endpoint::Endpoint;
+use crate::cluster::retry::is_transient;
 use crate::cluster::watch::start::Start;
 use crate::common::backoff::{Backoff, pauses};
 use crate::common::error::{Error, Result};
@@ -192,8 +193,11 @@ impl KvWatch {
             match step {
                 Ok(None) => {}
                 Ok(Some(update)) => return Ok(update),
-                // The batch is kept for the next check, since it may have taken long to download.
-                Err(error) if matches!(self.unchecked, Some(SubscriptionUpdate::Batch { .. })) => {
+                // The batch is kept for the next check, since it may have taken long to download. A refusal can last
+                // until a later compaction hides what the check looks for.
+                Err(error)
+                    if is_transient(&error) && matches!(self.unchecked, Some(SubscriptionUpdate::Batch { .. })) =>
+                {
                     clock::sleep(MAX_OUTAGE_PAUSE).await;
                     return Err(error);
                 }

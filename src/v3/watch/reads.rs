@@ -22,11 +22,11 @@ use crate::types::kv::options::{Front, Query, Revisions};
 use crate::types::kv::range::{KeyRange, Namespace};
 use crate::types::kv::response::KvResponse;
 use crate::types::kv::txn::Txn;
-use crate::types::maintenance::{Release, ServerVersion};
 use crate::v3::kv::KvRequest;
+use crate::v3::probes::MayEraseDeletes;
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::scan::Cursor;
-use crate::v3::{Api, probes, scan};
+use crate::v3::{Api, scan};
 
 /// A watcher has no deadline, so a short request timeout does not apply to its reads.
 const MIN_READ_TIMEOUT: Duration = Duration::from_secs(5);
@@ -171,8 +171,8 @@ impl History {
         if self.get_key(&self.range.key, before).await?.is_some() {
             return Ok(Deletes::Kept);
         }
-        let version = Box::pin(with_timeout(&self.api).run(&probes::Version)).await.map_err(timeout_as_outage)?;
-        if !erases_deletes(&ServerVersion::try_from(version)?.server) {
+        let may_erase = Box::pin(with_timeout(&self.api).run(&MayEraseDeletes)).await.map_err(timeout_as_outage)?;
+        if !bool::try_from(may_erase)? {
             return Ok(Deletes::Kept);
         }
         reach(Branch::WatchFindsErasedDeletes);
@@ -218,9 +218,4 @@ fn unless_compacted(result: Result<Box<KvResponse>>) -> Result<Option<Box<KvResp
         Err(error) if RefusalCode::Compacted.is_in(&error) => Ok(None),
         result => result.map(Some),
     }
-}
-
-/// etcd's issues 18089 and 19179.
-fn erases_deletes(version: &str) -> bool {
-    matches!(Release::parse(version), Some(Release([3, ..=4, ..36] | [3, 5, ..18])))
 }

@@ -9,7 +9,7 @@ use etcd_client::{Call, Client, Config, Context, Error, ErrorKind, Outcome, Outp
 use etcd_test_clients::text;
 use etcd_test_simulation::etcd::messages::watch_request::RequestUnion;
 use etcd_test_simulation::etcd::messages::{RangeRequest, TxnRequest, WatchRequest, request_op};
-use etcd_test_simulation::etcd::{Request, Treatment};
+use etcd_test_simulation::etcd::{Command, Request, Treatment, USER, UserCommand};
 use etcd_test_simulation::machine::{self, now};
 use etcd_test_simulation::network::{self, Condition, Host};
 use etcd_test_simulation::world::{Setup, World, simulate};
@@ -309,6 +309,11 @@ pub fn asked_for(world: &World, kind: Asked) -> Vec<(Duration, usize)> {
 
 pub fn times_of(world: &World, kind: Asked) -> Vec<Duration> {
     asked_for(world, kind).into_iter().map(|(at, _)| at).collect()
+}
+
+pub fn set_password(world: &World, password: &str) {
+    let change = UserCommand::ChangePassword { user: USER.to_owned(), password: password.to_owned() };
+    machine::block_on(world.etcd.commit(|_| Command::Users(change)));
 }
 
 /// Another client compacts the history.

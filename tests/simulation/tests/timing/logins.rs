@@ -6,8 +6,8 @@ use std::time::Duration;
 use etcd_client::kv::WatchOptions;
 use etcd_client::{ApiCode, Client, Context, ErrorKind, Outcome};
 use etcd_test_simulation::etcd::Treatment::*;
-use etcd_test_simulation::etcd::{Command, PASSWORD, Refusal, Treatment, USER, UserCommand};
-use etcd_test_simulation::machine::{self, now};
+use etcd_test_simulation::etcd::{PASSWORD, Refusal, Treatment};
+use etcd_test_simulation::machine::now;
 use etcd_test_simulation::network::{self, Condition, Direction};
 use etcd_test_simulation::world::{Setup, World, simulate, sleep};
 
@@ -44,11 +44,6 @@ fn client_of_a_former_cluster(world: &World) -> Client {
     world.etcd.start_again(0);
     sleep(ms(10_000));
     client
-}
-
-fn set_password(world: &World, password: &str) {
-    let change = UserCommand::ChangePassword { user: USER.to_owned(), password: password.to_owned() };
-    machine::block_on(world.etcd.commit(|_| Command::Users(change)));
 }
 
 #[test]

@@ -36,6 +36,7 @@ mod sessions;
 mod silence;
 mod updates;
 mod watch_costs;
+mod watch_erased_deletes;
 mod watch_positions;
 mod watch_restores;
 mod watch_retries;

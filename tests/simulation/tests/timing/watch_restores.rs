@@ -5,7 +5,8 @@ use std::time::Duration;
 use etcd_client::coordination::Mirror;
 use etcd_client::kv::{EventKind, KeyValue, WatchOptions, Watcher};
 use etcd_client::{ApiCode, Client, ErrorKind};
-use etcd_test_simulation::etcd::Rules;
+use etcd_test_simulation::etcd::messages::RangeRequest;
+use etcd_test_simulation::etcd::{Refusal, Request, Rules, Treatment};
 use etcd_test_simulation::machine::{Process, now};
 use etcd_test_simulation::network::{self, Condition, Host};
 use etcd_test_simulation::world::{Setup, World, simulate, sleep};
@@ -230,5 +231,30 @@ fn every_caller_learns_that_the_cluster_was_replaced() {
         assert_eq!(waiting.map(|thread| thread.join().ok()), [Some(new); 2]);
         assert_eq!(timed(|| changed(&mirror, old).ok()), (Some(new), Duration::ZERO), "a later call");
         assert_eq!(changed(&mirror, new).expect_err("no change").kind(), ErrorKind::DeadlineExceeded);
+    });
+}
+
+#[test]
+fn a_watcher_goes_on_although_the_key_of_the_last_event_is_no_longer_readable() {
+    on_cluster(|world| {
+        let client = client_of(world, &[1]);
+        let [mut revoked, mut watcher] = ["revoked", "kept"].map(|key| {
+            let watcher = client.kv().watch_with(key, &WatchOptions::new()).expect("a watcher");
+            watcher.ready().wait().expect("a watch");
+            watcher
+        });
+        change(world, &["revoked"]);
+        next_batch(&mut revoked);
+        drop(revoked);
+        let is_denied =
+            |request: &Request| &*request.method == "Range" && decode::<RangeRequest>(request).key == "revoked";
+        world.etcd.intercept(move |request| match is_denied(request) {
+            true => Treatment::Refuse(Refusal::PERMISSION_DENIED),
+            false => Treatment::Serve,
+        });
+        network::reset_connections(CLIENT);
+        change(world, &["kept"]);
+        assert_eq!(next_batch(&mut watcher).events.len(), 1);
+        assert!(world.etcd.requests().iter().any(is_denied), "it has tried");
     });
 }
